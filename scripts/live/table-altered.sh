@@ -34,7 +34,7 @@ on 1 table create orders --replicas 1 --shards 2 >/dev/null || fail "no table"
 on 1 table create carts --replicas 1 --shards 2 --replication quorum --conflict lww >/dev/null || fail "no table"
 on 1 table alter orders --replicas 3 --dry-run | grep '^new orders: raft N=3' || fail "the dry run shows no card"
 [ "$(voters orders)" = 2 ] || fail "the dry run has changed the table"
-on 1 table alter orders --shards 4 2>&1 | grep 'shards cannot change' || fail "shards are not refused"
+on 1 table alter orders --shards 4 --dry-run | grep 'shards 2 -> 4' || fail "the dry run shows no copy"
 
 for table in orders carts; do
     alter_under_load $table --replicas 3

@@ -1,7 +1,9 @@
 package io.capstan.client;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -17,6 +19,7 @@ import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// One client session: accepts requests, has them carried out ([PendingRequests]), and remembers
 /// what it has seen of the cluster.
@@ -81,6 +84,12 @@ public final class ClientCore implements SessionCore {
     @Override
     public Session session() {
         return open.session;
+    }
+
+    @Internal
+    @Override
+    public void onTableReplaced(Consumer<TableCopy> listener) {
+        open.replaced.setListener(listener);
     }
 
     /// The contact that the next request is sent to.

@@ -1,5 +1,6 @@
 package io.capstan.client;
 
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.id.ClientId;
@@ -49,6 +50,8 @@ final class OpenRequests {
                     RESERVED_RETRIES,
                     RETRIES_PER_SECOND);
 
+    final ReplacedTables replaced = new ReplacedTables();
+
     private final WriteOrder order = new WriteOrder();
     private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
     private final List<RequestResult> results = new ArrayList<>();
@@ -81,10 +84,15 @@ final class OpenRequests {
                         ticket, request, new LevelChoice(request.levels()), begun, now, deadline);
         pending.requester = requester;
         if (asksTime) pending.askTime();
-        unfinished.put(ticket, pending);
+        add(pending);
+        return ticket;
+    }
+
+    private void add(PendingRequest pending) {
+        unfinished.put(pending.ticket, pending);
+        pending.orderedIn = replaced.withPredecessors(pending.request.table());
         if (order.start(pending)) window.enqueue(pending);
         schedule.scheduleDeadline(pending);
-        return ticket;
     }
 
     int size() {
@@ -108,6 +116,7 @@ final class OpenRequests {
 
     /// Numbers the requests whose turn has come, and passes them to `attempt`.
     void sendWaiting(long now, Consumer<PendingRequest> attempt) {
+        followCopies(now);
         order.release(window.lowestAwaited(), now).forEach(window::enqueue);
         Optional<PendingRequest> next = window.next(session.token());
         while (next.isPresent()) {
@@ -115,6 +124,16 @@ final class OpenRequests {
             attempt.accept(next.get());
             next = window.next(session.token());
         }
+    }
+
+    /// Lets the requests go on that have met a replaced table, and looks up its successor.
+    private void followCopies(long now) {
+        for (ReplacedTables.Released each : replaced.release()) {
+            each.successor().ifPresent(each.request()::moveTo);
+            if (each.successor().isPresent()) window.enqueue(each.request());
+            else finish(each.request(), each.outcome(), NodeId.NONE, now);
+        }
+        replaced.nextLookup(now).ifPresent(this::add);
     }
 
     long nextTimerNanos() {
@@ -143,6 +162,13 @@ final class OpenRequests {
             boolean current,
             Outcome.Refused refused,
             long now) {
+        if (TableCopy.saysReplaced(refused) && replaced.add(pending, refused)) {
+            pending.lastRefusal = Optional.of(refused);
+            window.remove(pending);
+            pending.moveTo(pending.request.table());
+            schedule.scheduleDeadline(pending);
+            return true;
+        }
         if (isLevelUnavailable(pending, current, refused.code())) {
             pending.lastRefusal = Optional.of(refused);
             fallBack(pending);
@@ -224,6 +250,11 @@ final class OpenRequests {
         unfinished.remove(pending.ticket);
         if (pending.rowsToWaitFor == 0) window.remove(pending);
         order.end(pending, outcome instanceof Outcome.Unknown).forEach(window::enqueueFirst);
+        replaced.remove(pending);
+        if (pending.ticket == ReplacedTables.LOOKUP) {
+            replaced.lookedUp(outcome);
+            return;
+        }
         results.add(
                 new RequestResult(
                         pending.ticket,

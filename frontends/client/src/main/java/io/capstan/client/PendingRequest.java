@@ -7,6 +7,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -14,6 +15,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.LeaderHint;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRequest {
     final long ticket;
 
-    /// Changes only when an attested scan goes on in the next shard.
+    /// Changes only when an attested scan goes on in the next shard, or a copy replaces its table.
     ClientRequest request;
 
     final LevelChoice levels;
@@ -55,6 +57,9 @@ final class PendingRequest {
 
     /// How many of its rows have an earlier command that is not over ([WriteOrder]).
     int rowsToWaitFor;
+
+    /// The tables in which it keeps its place among the commands on its rows.
+    List<TableId> orderedIn;
 
     /// Until when it asks at this level; the deadline if there is no weaker one.
     long levelDeadlineNanos;
@@ -121,6 +126,7 @@ final class PendingRequest {
             long deadlineNanos) {
         this.ticket = ticket;
         this.request = request;
+        orderedIn = List.of(request.table());
         this.levels = levels;
         this.startTime = startTime;
         this.submittedNanos = submittedNanos;
@@ -162,6 +168,22 @@ final class PendingRequest {
                         page,
                         request.trace(),
                         request.deadline());
+        startOver();
+    }
+
+    /// From now on it asks this table, as a request that was never sent.
+    void moveTo(TableId table) {
+        request =
+                new ClientRequest(
+                        table,
+                        request.shard(),
+                        request.levels(),
+                        request.replicaCount(),
+                        request.ask(),
+                        request.trace(),
+                        request.deadline());
+        levelDeadlineNanos = deadlineNanos;
+        startTimeConfirmed = false;
         startOver();
     }
 

@@ -1,5 +1,7 @@
 package io.capstan.client;
 
+import io.capstan.core.Internal;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -13,6 +15,7 @@ import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A session inside a node, over its [RequestPort]. It gives requests their ids, keeps the order of
 /// the writes to a row and the session token, and falls back to weaker levels.
@@ -147,6 +150,12 @@ public final class PortSession implements SessionCore {
     @Override
     public Session session() {
         return open.session;
+    }
+
+    @Internal
+    @Override
+    public void onTableReplaced(Consumer<TableCopy> listener) {
+        open.replaced.setListener(listener);
     }
 
     @Override

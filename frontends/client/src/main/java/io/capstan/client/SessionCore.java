@@ -1,9 +1,12 @@
 package io.capstan.client;
 
+import io.capstan.core.Internal;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A client's session without its threads and clocks: [ClientCore] over frames, or [PortSession]
 /// inside a node. One thread at a time.
@@ -28,6 +31,10 @@ public interface SessionCore {
     void close(long monotonicNanos);
 
     Session session();
+
+    /// The listener hears of a copy that has replaced a table, before any request follows it there.
+    @Internal
+    void onTableReplaced(Consumer<TableCopy> listener);
 
     /// What this session has seen, as text that another session can [import][#importSession].
     String exportSession();

@@ -111,8 +111,12 @@ final class WriteOrder {
     private static List<RowKey> rows(PendingRequest pending) {
         if (!(pending.operation() instanceof Command command)) return List.of();
         List<Bytes> keys = command.keys();
-        TableId table = pending.request.table();
-        if (keys.size() == 1) return List.of(new RowKey(table, keys.getFirst()));
-        return keys.stream().distinct().map(key -> new RowKey(table, key)).toList();
+        List<TableId> tables = pending.orderedIn;
+        if (keys.size() == 1 && tables.size() == 1)
+            return List.of(new RowKey(tables.getFirst(), keys.getFirst()));
+        return keys.stream()
+                .distinct()
+                .flatMap(key -> tables.stream().map(table -> new RowKey(table, key)))
+                .toList();
     }
 }

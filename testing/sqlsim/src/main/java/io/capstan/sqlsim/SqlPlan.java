@@ -4,6 +4,8 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.cache.MemoryPlan;
+import io.capstan.sim.copy.CopyPlan;
+import io.capstan.sim.copy.LeaderlessFeedPlan;
 import io.capstan.sim.feed.FeedPlan;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.HealingPlan;
@@ -42,6 +44,9 @@ public record SqlPlan(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
+        if (workload.equals(CopyPlan.NAME)) return overrides.withWorkload(new CopyPlan());
+        if (workload.equals(LeaderlessFeedPlan.NAME))
+            return overrides.withWorkload(new LeaderlessFeedPlan());
         if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
         if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());

@@ -1,7 +1,6 @@
 package io.capstan.cli.table;
 
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.OptionValues;
 import io.capstan.core.policy.ProtocolOption;
 import io.capstan.core.policy.ProtocolRules;
@@ -16,10 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// A table's policy as command-line options, with the usual keys: `version_age` is `--version-age`.
 /// Each protocol declares its own, and validates the values.
 public final class PolicyFlags {
-    private record Flag(String key, String label, String description, boolean isFixed) {
-        Flag(String key, String label, String description) {
-            this(key, label, description, AlterRules.isFixed(key));
-        }
+    private record Flag(String key, String label, String description) {
 
         String option() {
             return "--" + key.replace('_', '-');
@@ -79,8 +75,7 @@ public final class PolicyFlags {
         this(false);
     }
 
-    /// For an existing table, an option has no default. Those that cannot change are hidden, and
-    /// still parsed, so that the refusal can give the reason.
+    /// For an existing table, an option has no default.
     PolicyFlags(boolean tableExists) {
         for (Flag flag : ALL)
             spec.addOption(
@@ -92,7 +87,6 @@ public final class PolicyFlags {
                                             ? flag.description()
                                                     .replaceAll(" \\(default: .*\\)", "")
                                             : flag.description())
-                            .hidden(tableExists && flag.isFixed())
                             .build());
     }
 
@@ -106,11 +100,7 @@ public final class PolicyFlags {
         String protocols =
                 OptionValues.alternatives(owners.stream().map(ProtocolRules::name).toList());
         String help = Character.toLowerCase(option.help().charAt(0)) + option.help().substring(1);
-        return new Flag(
-                name,
-                option.label(),
-                "With replication=" + protocols + ": " + help,
-                option.whyFixed().isPresent());
+        return new Flag(name, option.label(), "With replication=" + protocols + ": " + help);
     }
 
     /// The options, to be mixed into a command.

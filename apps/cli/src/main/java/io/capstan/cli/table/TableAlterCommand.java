@@ -15,7 +15,9 @@ import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
+import io.capstan.core.feed.FeedRules;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.CopyRules;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
@@ -23,6 +25,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.node.Protocols;
 import io.capstan.node.control.TableCreation;
+import io.capstan.node.control.copy.CopyableTables;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -40,6 +43,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Changes a table's policy online, and prints the old and the new guarantees.",
             "Options that are not named stay as they are; none removes a floor or a ttl.",
+            "For another replication, partitioning or shards, a job copies the table.",
             "All nodes must be up. The change continues if this command is interrupted."
         },
         mixinStandardHelpOptions = true)
@@ -112,12 +116,23 @@ final class TableAlterCommand implements Callable<Integer> {
 
     private int alter(CapstanClient client) {
         TableEntry old = client.table(name).entry();
-        PolicyCheck check = Protocols.REGISTRY.alter(old.policy(), flags.given());
+        var rules = new CopyRules(Protocols.REGISTRY, name, old.policy());
+        boolean copies = rules.needsCopy(flags.given());
+        PolicyCheck check =
+                copies
+                        ? rules.check(flags.given())
+                        : Protocols.REGISTRY.alter(old.policy(), flags.given());
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
             throw server.usage(check.toString());
         int oldVoters = client.catalog(ReadOptions.DEFAULT).systemVoters();
         Optional<Directory> directory =
                 Directories.find(client.catalog(ReadOptions.DEFAULT), old.id());
+        if (copies) {
+            Optional<Outcome.Refused> refusal = CopyableTables.refusal(old, directory.isPresent());
+            if (refusal.isPresent())
+                throw CapstanException.refused(refusal.get().code(), refusal.get().message());
+            new ClusterJobs(client).requireCopies();
+        }
         TableEntry altered =
                 dryRun
                         ? preview(client, old, policy)
@@ -136,6 +151,9 @@ final class TableAlterCommand implements Callable<Integer> {
                                         altered,
                                         card(altered, voters, directory)));
         notices.forEach(notice -> terminal.err().println("note: " + notice));
+        if (copies && FeedRules.obstacle(policy).isPresent())
+            terminal.err()
+                    .println("note: such a table has no feed, so it cannot be copied online again");
         return ExitCode.OK;
     }
 

@@ -80,6 +80,8 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
 
     private String describe(AdminOperation.JobOperation operation) {
         return switch (operation) {
+            case AdminOperation.CopyTable copy ->
+                    "copy table " + copy.name() + " with " + copy.options();
             case AdminOperation.ControlJob control ->
                     control.action().name().toLowerCase(Locale.ROOT) + " job " + control.id();
             case AdminOperation.MoveReplica move ->

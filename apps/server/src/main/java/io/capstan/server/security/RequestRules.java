@@ -37,6 +37,7 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.router.CopyGate;
 import java.util.List;
 import java.util.Optional;
 
@@ -220,6 +221,7 @@ final class RequestRules {
                     require(Grant.on(ADMINISTER, table(change.table()).name()));
             case AdminOperation.PlaceTable place -> require(Grant.on(ADMINISTER, place.name()));
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
+            case AdminOperation.CopyTable copy -> require(Grant.on(ADMINISTER, copy.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
             case AdminOperation.BoundsRequest bounds ->
                     require(Grant.on(ADMINISTER, table(bounds.table()).name()));
@@ -326,6 +328,8 @@ final class RequestRules {
 
     private TableEntry table(TableId id) {
         if (id.equals(TableId.SYSTEM)) require(Grant.EVERYTHING);
+        Optional<Outcome.Refused> replaced = new CopyGate(catalog).replaced(id);
+        if (replaced.isPresent()) throw new Denied(replaced.get().code(), replaced.get().message());
         return catalog.table(id).orElseThrow(() -> unknown("table " + id, wasAssigned(id)));
     }
 

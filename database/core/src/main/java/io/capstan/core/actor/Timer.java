@@ -10,6 +10,10 @@ public record Timer(String name) {
     /// replica should try to lead at once.
     public static final Timer CAMPAIGN = new Timer("campaign");
 
+    /// The host wants to know soon how far the members have come: the replica should exchange its
+    /// progress with them now.
+    public static final Timer EXCHANGE = new Timer("exchange");
+
     @Override
     public String toString() {
         return name;

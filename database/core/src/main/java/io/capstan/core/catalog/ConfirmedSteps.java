@@ -1,25 +1,52 @@
 package io.capstan.core.catalog;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 
-/// The value of a row `confirmed/<node>`: the steps of running policy changes that the node has
-/// completed, each as the table's id and the [step][PolicyChange#step] in eight bytes each.
+/// The value of a row `confirmed/<node>`: the steps of running policy changes, and the fences of
+/// copies, that the node has completed. Each is a table's id and a number in eight bytes each.
 public record ConfirmedSteps(Bytes value) {
+
     private static final int STEP_BYTES = 2 * Long.BYTES;
 
+    /// What a node can confirm.
+    @Internal
+    public record Step(TableId table, long number) {
+
+        public static Step of(PolicyChange change) {
+            return new Step(change.table(), change.step());
+        }
+
+        /// Its number is negative, unlike that of any policy change.
+        public static Step of(TableCopy fence) {
+            return new Step(fence.source().id(), -fence.step());
+        }
+    }
+
     public static ConfirmedSteps of(List<PolicyChange> changes) {
+        return ofSteps(changes.stream().map(Step::of).toList());
+    }
+
+    @Internal
+    public static ConfirmedSteps ofSteps(List<Step> steps) {
         WireWriter out = new WireWriter();
-        for (PolicyChange change : changes) out.i64(change.table().value()).i64(change.step());
+        for (Step step : steps) out.i64(step.table().value()).i64(step.number());
         return new ConfirmedSteps(out.take());
     }
 
     public boolean contains(PolicyChange change) {
+        return contains(Step.of(change));
+    }
+
+    @Internal
+    public boolean contains(Step step) {
         for (int at = 0; at + STEP_BYTES <= value.length(); at += STEP_BYTES)
-            if (value.longAt(at) == change.table().value()
-                    && value.longAt(at + Long.BYTES) == change.step()) return true;
+            if (value.longAt(at) == step.table().value()
+                    && value.longAt(at + Long.BYTES) == step.number()) return true;
         return false;
     }
 }

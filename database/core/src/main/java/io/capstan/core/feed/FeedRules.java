@@ -21,7 +21,7 @@ public final class FeedRules {
             return Optional.of("a failover could take back changes that it has delivered");
         if (policy.has(Trait.BYZANTINE))
             return Optional.of("the replica that serves it would have to be trusted");
-        if (!policy.has(Trait.ONE_ORDER)) return Optional.of("it has no single order of writes");
+
         return Optional.empty();
     }
 

@@ -46,6 +46,13 @@ public final class AlterRules {
         return FIXED.stream().anyMatch(fixed -> fixed.option().equals(option));
     }
 
+    static boolean changesFixedOption(
+            ProtocolRegistry protocols, TablePolicy from, Map<String, String> changes) {
+        List<Fixed> fixed =
+                protocols.named(from.replication()).map(AlterRules::fixedOptions).orElse(FIXED);
+        return fixedRefusal(fixed, from, changed(from, changes)).isPresent();
+    }
+
     /// As [ProtocolRegistry#alter], for a client: unless the protocol is built in, the result is a
     /// [draft][PolicyOptions#draft].
     public static PolicyCheck apply(TablePolicy policy, Map<String, String> changes) {

@@ -249,6 +249,17 @@ public sealed interface AdminOperation extends Operation {
         }
     }
 
+    /// Changes options of a table's policy by an online copy, if the name still has this id. A
+    /// request for the policy that the table's copy has returns that copy's job.
+    @Internal
+    record CopyTable(TableId id, String name, SortedMap<String, String> options)
+            implements JobOperation {
+
+        public CopyTable {
+            options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+        }
+    }
+
     /// Moves the replica of a shard from one node to another.
     @Internal
     record MoveReplica(ShardId shard, NodeId from, NodeId to) implements JobOperation {}

@@ -9,6 +9,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.catalog.VersionHold;
@@ -38,6 +39,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The catalog as this node knows it: tables, shards, nodes, jobs. It may be old, but every row
 /// once was in the system table (or in the bootstrap rows).
@@ -64,6 +67,11 @@ public final class Catalog {
     private final SortedMap<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final AnsweredRows answered = new AnsweredRows();
     private final JobRows jobRows = new JobRows();
+    private final TableCopies copies = new TableCopies();
+
+    /// The tables that copies are filling. They have no row of their own, and no name leads to
+    /// them.
+    private final SortedMap<TableId, TableEntry> hidden = new TreeMap<>();
 
     /// The keys that the system table has changed, by the index of its log.
     private final KeyJournal tableChanges = new KeyJournal();
@@ -153,7 +161,16 @@ public final class Catalog {
     }
 
     public Optional<TableEntry> table(TableId id) {
-        return Optional.ofNullable(tablesById.get(id));
+        return Optional.ofNullable(entryOf(id));
+    }
+
+    private @Nullable TableEntry entryOf(TableId id) {
+        TableEntry table = tablesById.get(id);
+        return table != null ? table : hidden.get(id);
+    }
+
+    public TableCopies copies() {
+        return copies;
     }
 
     /// The table's guarantees, derived once from its policy; empty if the table is unknown, or this
@@ -191,19 +208,23 @@ public final class Catalog {
         return new ConfirmedSteps(row(CatalogKeys.confirmed(node)).orElse(Bytes.EMPTY));
     }
 
+    /// With those that copies are filling, each under the name of its source.
     public Collection<TableEntry> tables() {
-        return Collections.unmodifiableCollection(tables.values());
+        if (hidden.isEmpty()) return Collections.unmodifiableCollection(tables.values());
+        return Stream.concat(tables.values().stream(), hidden.values().stream())
+                .distinct()
+                .toList();
     }
 
     /// Whether the shard's table is known, and does not have the trait.
     public boolean lacks(ShardDescriptor shard, Trait trait) {
-        TableEntry table = tablesById.get(shard.table());
+        TableEntry table = entryOf(shard.table());
         return table != null && !table.policy().has(trait);
     }
 
     /// Whether the shard's table is known, and has the trait.
     public boolean has(ShardDescriptor shard, Trait trait) {
-        TableEntry table = tablesById.get(shard.table());
+        TableEntry table = entryOf(shard.table());
         return table != null && table.policy().has(trait);
     }
 
@@ -420,6 +441,10 @@ public final class Catalog {
                     && !shards.put(ShardDescriptorCodec.INSTANCE.decode(value))) return false;
             if (CatalogKeys.isPolicyChange(key)
                     && !putPolicyChange(PolicyChangeCodec.INSTANCE.decode(value))) return false;
+            if (key.startsWith(TableCopy.PREFIX)) {
+                if (!copies.put(TableCopy.decode(value))) return false;
+                updateHidden();
+            }
             if (CatalogKeys.isTable(key)) putTable(TableEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isNode(key)) putNode(NodeEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isJob(key)) putJob(JobEntryCodec.INSTANCE.decode(value));
@@ -451,8 +476,28 @@ public final class Catalog {
     private void putTable(TableEntry stored) {
         TableEntry table =
                 stored.withCommitWait(rows.containsKey(CatalogKeys.commitWait(stored.name())));
+        TableEntry former = tables.get(table.name());
+        if (former != null && !former.id().equals(table.id())) removeTable(table.name());
         tables.put(table.name(), table);
         tablesById.put(table.id(), table);
+        putGuarantees(table);
+    }
+
+    private void updateHidden() {
+        for (TableId id : hidden.keySet())
+            if (!tablesById.containsKey(id)) {
+                guarantees.remove(id);
+                if (copies.into(id).filter(TableCopy::isRunning).isEmpty())
+                    shardIds.tableRemoved(id);
+            }
+        hidden.clear();
+        for (TableCopy copy : copies.running()) {
+            hidden.put(copy.target().id(), copy.target());
+            putGuarantees(copy.target());
+        }
+    }
+
+    private void putGuarantees(TableEntry table) {
         if (Protocols.REGISTRY.guarantees(table.policy())
                 instanceof ParseResult.Value<Guarantees>(Guarantees its))
             guarantees.put(table.id(), its);
@@ -482,6 +527,13 @@ public final class Catalog {
             // The row goes only after its table; an older state of the system table may lack it.
             if (tablesById.containsKey(table)) return false;
             policyChanges.remove(table);
+        }
+        if (key.startsWith(TableCopy.PREFIX)
+                && key.length() == TableCopy.PREFIX.length() + Long.BYTES) {
+            TableId source = new TableId(key.longAt(TableCopy.PREFIX.length()));
+            if (tablesById.containsKey(source)) return false;
+            copies.remove(source);
+            updateHidden();
         }
         if (CatalogKeys.isShard(key))
             shards.remove(new ShardId(key.longAt(CatalogKeys.SHARDS.length())))

@@ -15,7 +15,6 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.PublicKeys;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
-import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
@@ -66,7 +65,7 @@ public final class CatalogPublisher implements CatalogActor {
     private final SortedMap<ShardId, ShardDescriptor> committed = new TreeMap<>();
     private final SortedMap<ShardId, Long> ledShards = new TreeMap<>();
     private final SortedMap<RequestId, RowChange> pending = new TreeMap<>();
-    private List<PolicyChange> completedSteps = List.of();
+    private List<ConfirmedSteps.Step> completedSteps = List.of();
     private Bytes keys = Bytes.EMPTY;
 
     public CatalogPublisher(
@@ -113,7 +112,7 @@ public final class CatalogPublisher implements CatalogActor {
 
     /// This node has completed the present stages of these changes. Returns whether there is
     /// something new to write.
-    public boolean completed(List<PolicyChange> steps) {
+    public boolean completed(List<ConfirmedSteps.Step> steps) {
         if (steps.equals(completedSteps)) return false;
         completedSteps = steps;
         return isConfirmationDue();
@@ -154,7 +153,7 @@ public final class CatalogPublisher implements CatalogActor {
             writeRow(
                     now,
                     CatalogKeys.confirmed(self.id()),
-                    ConfirmedSteps.of(completedSteps).value(),
+                    ConfirmedSteps.ofSteps(completedSteps).value(),
                     out);
         for (ShardDescriptor agreed : committed.values())
             if (ledShards.containsKey(agreed.shard()) && isShardRowDue(agreed.shard()))

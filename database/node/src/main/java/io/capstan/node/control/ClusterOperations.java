@@ -137,17 +137,20 @@ public final class ClusterOperations implements CatalogActor {
                             new DirectoryRequests(catalog, now).of(change);
                     case AdminOperation.CreateGrowingTable create ->
                             creation(create.table(), Placement.NONE).growing();
+                    case AdminOperation.CopyTable copy ->
+                            new CopyStart(catalog, now, alive, this::nodesForNewTable).of(copy);
                     case AdminOperation.JobOperation job ->
                             new JobRequests(catalog, now, alive).of(job);
                     case AdminOperation.BoundsRequest bounds ->
                             new BoundsRequests(catalog, now).of(bounds);
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
-                    case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
+                    case AdminOperation.DropTable(String name) ->
+                            TableRemoval.of(catalog, name, now.hybrid());
                     case AdminOperation.StatisticsRequest _, AdminOperation.SagaRequest _ ->
                             throw Invariant.violation("%s does not change the catalog", requested);
                     case AdminOperation.DropTableWithId drop ->
-                            TableRemoval.of(catalog, drop.name());
+                            TableRemoval.of(catalog, drop.name(), now.hybrid());
                     case AdminOperation.RenameTables rename -> TableRenaming.of(catalog, rename);
                     case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
                             JobCreation.of(
@@ -195,6 +198,8 @@ public final class ClusterOperations implements CatalogActor {
                             catalog.versionRefusal(Feature.REGIONS, "a placement");
                     case AdminOperation.CreateGrowingTable create ->
                             creationRefusal(create.table());
+                    case AdminOperation.CopyTable _ ->
+                            catalog.versionRefusal(Feature.TABLE_COPIES, "copying a table");
                     case AdminOperation.JobOperation _ ->
                             catalog.versionRefusal(Feature.JOBS, "this command");
                     case AdminOperation.BoundsRequest bounds ->

@@ -1,6 +1,7 @@
 package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.catalog.Job;
@@ -8,8 +9,10 @@ import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.core.request.AdminOperation.DrainNode;
@@ -37,6 +40,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Works out the change of the system table for a request about jobs or settings. A request that
 /// arrives again, also at another node, finds the state that it asks for and succeeds.
@@ -50,6 +54,8 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
             case DrainNode(NodeId node) -> drain(node);
             case UndrainNode(NodeId node) -> undrain(node);
             case ChangeSettings change -> set(change.values());
+            case AdminOperation.CopyTable _ ->
+                    throw Invariant.violation("%s has a class of its own", request);
         };
     }
 
@@ -91,7 +97,11 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                     ErrorCode.MALFORMED,
                     "job " + id + " is past the point at which it can stop; wait until it is done");
         Job next = job.withState(wanted).updatedAt(now.hybrid());
-        return answer(next, Jobs.store(next, now.hybrid()));
+        List<Mutation> mutations = new ArrayList<>(Jobs.store(next, now.hybrid()));
+        Optional<TableCopy> copy = catalog.copies().of(job);
+        // A copy that stops must not keep its table's writers waiting.
+        copy.ifPresent(its -> mutations.add(its.at(TableCopy.Stage.COPYING).put()));
+        return answer(next, mutations, copy.map(TableCopy::key).stream().toList());
     }
 
     private ClusterOperation onShard(
@@ -226,11 +236,15 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
     }
 
     private JobChange answer(Job job, List<Mutation> mutations) {
+        return answer(job, mutations, List.of());
+    }
+
+    private JobChange answer(Job job, List<Mutation> mutations, List<Bytes> alsoRead) {
         Bytes key = JobKeys.job(job.id());
         return new JobChange(
                 key,
                 JobCodec.INSTANCE.encode(job),
-                unchanged(List.of(key)),
+                unchanged(Stream.concat(Stream.of(key), alsoRead.stream()).toList()),
                 mutations,
                 Optional.empty());
     }

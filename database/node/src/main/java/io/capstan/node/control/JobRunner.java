@@ -14,6 +14,7 @@ import io.capstan.node.catalog.CatalogActor;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.copy.CopyJob;
 import io.capstan.node.control.job.JobSource;
 import io.capstan.node.control.job.MoveJob;
 import io.capstan.node.control.job.NodeWatch;
@@ -57,6 +58,7 @@ public final class JobRunner implements CatalogActor {
     private final NodeRemovals removals;
     private final ClusterUpkeep upkeep;
     private final JobSteps steps;
+    private final CopyJob copies;
     private boolean leading;
 
     /// `calls`: a session of its own, because its calls can take long. `sources`: those that need
@@ -68,7 +70,9 @@ public final class JobRunner implements CatalogActor {
             NodeWatch nodes,
             MemberVersions members,
             TargetDisk disk,
-            List<JobSource> sources) {
+            List<JobSource> sources,
+            CopyJob copies) {
+        this.copies = copies;
         this.catalog = catalog;
         this.calls = calls;
         this.self = self;
@@ -78,7 +82,7 @@ public final class JobRunner implements CatalogActor {
         changes = new MemberChanges(catalog, calls);
         removals = new NodeRemovals(catalog, nodes, changes, writes);
         upkeep = new ClusterUpkeep(catalog, self, nodes, members, changes, writes);
-        steps = new JobSteps(catalog, calls, nodes, changes, writes, sources);
+        steps = new JobSteps(catalog, calls, nodes, changes, writes, sources, copies);
     }
 
     /// A local replica reports the leader of its shard. Returns whether there is something to do.
@@ -86,6 +90,7 @@ public final class JobRunner implements CatalogActor {
         if (!shard.equals(ShardId.SYSTEM)) return false;
         leading = leader.equals(self);
         changes.reset();
+        copies.reset();
         nodes.reset(leader);
         return hasWork();
     }
@@ -116,20 +121,27 @@ public final class JobRunner implements CatalogActor {
         Turn turn = new Turn(now, out);
         for (Job move : MoveJob.towards(catalog, self))
             MoveJob.atTarget(catalog, move, disk).ifPresent(next -> steps.save(turn, next));
-        if (hasWorkAsLeader()) lead(turn);
-        out.schedule(ADVANCE, isBusy() ? PAUSE : LONG_PAUSE);
+        long pauseNanos = (isBusy() ? PAUSE : LONG_PAUSE).toNanos();
+        if (hasWorkAsLeader()) pauseNanos = Math.min(pauseNanos, lead(turn));
+        out.schedule(ADVANCE, Duration.ofNanos(pauseNanos));
     }
 
-    private void lead(Turn turn) {
+    /// Returns the longest pause that the copies allow.
+    private long lead(Turn turn) {
         nodes.observe(catalog.nodes(), turn.now().monotonicNanos());
         upkeep.resizeSystemGroup(turn);
         removals.advance(turn);
         upkeep.advance(turn);
         steps.advance(turn);
+        return copies.moveRows(turn.now(), turn.out());
     }
 
     @Override
     public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
+        if (copies.answered(now, call, outcome)) {
+            out.schedule(ADVANCE, Duration.ZERO);
+            return;
+        }
         calls.answered(call);
         writes.answered(call);
         changes.answered(call, outcome);

@@ -62,7 +62,8 @@ final class JobSteps {
             NodeWatch nodes,
             MemberChanges changes,
             PendingWrites writes,
-            List<JobSource> moreSources) {
+            List<JobSource> moreSources,
+            JobKind copies) {
         this.catalog = catalog;
         this.calls = calls;
         this.nodes = nodes;
@@ -70,6 +71,7 @@ final class JobSteps {
         this.writes = writes;
         sources = Stream.concat(JobKinds.sources().stream(), moreSources.stream()).toList();
         for (JobKind kind : JobKinds.all()) kinds.put(kind.name(), kind);
+        kinds.put(copies.name(), copies);
     }
 
     boolean hasWork() {

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
@@ -66,10 +67,15 @@ record TableAlteration(
             return new TableAlteration(
                     key, catalog.row(key).orElseThrow(), conditions, List.of(), Optional.empty());
         Optional<Outcome.Refused> refusal =
-                tableRefusal(table, last, alter, check)
+                copyRefusal(catalog, table)
+                        .or(() -> tableRefusal(table, last, alter, check))
                         .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
                         .or(() -> new Placements(catalog).localQuorumRefusal(alter.to()))
                         .or(() -> new Placements(catalog).refusalToAlter(table.id(), alter.to()));
+        if (catalog.copies().runningFrom(table.id()).isPresent())
+            return refusing(
+                    List.of(SystemTableRequests.unchanged(catalog, TableCopy.key(table.id()))),
+                    refusal);
         if (refusal.isPresent()) return refusing(conditions, refusal);
         Bytes value =
                 PolicyChangeCodec.INSTANCE.encode(
@@ -86,6 +92,13 @@ record TableAlteration(
         if (alter.to().replicas() != alter.from().replicas() && catalog.row(growing).isPresent())
             mutations.add(new Mutation.Delete(growing));
         return new TableAlteration(key, value, conditions, mutations, Optional.empty());
+    }
+
+    /// If this node has not seen a copy yet, the copy fails instead.
+    private static Optional<Outcome.Refused> copyRefusal(Catalog catalog, TableEntry table) {
+        return catalog.copies()
+                .runningFrom(table.id())
+                .flatMap(copy -> refused(ErrorCode.ALTER_REFUSED, copy.busyReason()));
     }
 
     private static Optional<Outcome.Refused> tableRefusal(

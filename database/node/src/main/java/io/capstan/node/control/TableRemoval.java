@@ -2,22 +2,18 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
-import io.capstan.core.consistency.Trait;
-import io.capstan.core.directory.Directory;
-import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
-import io.capstan.core.locality.Placement;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.node.catalog.BoundsRows;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.catalog.TableRows;
+import io.capstan.node.control.copy.CopyRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,36 +47,19 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         return Optional.empty();
     }
 
-    static TableRemoval of(Catalog catalog, String name) {
+    static TableRemoval of(Catalog catalog, String name, HybridTime now) {
         TableEntry table = catalog.table(name).orElseThrow();
         List<Mutation> mutations = new ArrayList<>();
         mutations.add(new Mutation.Delete(CatalogKeys.table(name)));
         if (table.policy().commitWait())
             mutations.add(new Mutation.Delete(CatalogKeys.commitWait(name)));
-        if (catalog.policyChange(table.id()).isPresent())
-            mutations.add(new Mutation.Delete(CatalogKeys.policyChange(table.id())));
-        if (catalog.row(Placement.key(table.id())).isPresent())
-            mutations.add(new Mutation.Delete(Placement.key(table.id())));
-        if (catalog.row(JobKeys.growing(table.id())).isPresent())
-            mutations.add(new Mutation.Delete(JobKeys.growing(table.id())));
-        for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
-            mutations.add(new Mutation.Delete(CatalogKeys.shard(shard.shard())));
-        for (Bytes key : BoundsRows.keysOf(catalog, table.id()))
-            mutations.add(new Mutation.Delete(key));
-        for (Bytes key :
-                Directory.in(catalog.rows(), table.id()).map(Directory::keys).orElse(List.of()))
-            mutations.add(new Mutation.Delete(key));
-        return new TableRemoval(table, conditions(catalog, table), mutations);
-    }
-
-    /// A split that this node has not seen would leave the row of its right half behind.
-    private static List<Condition> conditions(Catalog catalog, TableEntry table) {
+        mutations.addAll(TableRows.removal(catalog, table.id()));
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.Exists(CatalogKeys.CLUSTER_VERSION));
-        conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.table(table.name())));
-        if (catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().has(Trait.SPLITS))
-            conditions.add(BoundsRows.sameShards(catalog, table.id()));
-        return conditions;
+        conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.table(name)));
+        conditions.addAll(TableRows.sameShards(catalog, table));
+        new CopyRows(catalog).addDrop(table.id(), now, conditions, mutations);
+        return new TableRemoval(table, conditions, mutations);
     }
 
     @Override

@@ -45,6 +45,7 @@ import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.WaitingRequests;
+import io.capstan.node.router.CopyGate;
 import io.capstan.node.router.NodeNameRewriter;
 import io.capstan.node.router.RequestValidator;
 import io.capstan.node.router.Router;
@@ -410,6 +411,11 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
+        if (!catalog.copies().isEmpty()) {
+            Optional<Outcome.Refused> ofCopy =
+                    new CopyGate(catalog).refusalAtReplica(slot.store, request);
+            if (ofCopy.isPresent()) return ofCopy.get();
+        }
         if (slot.policy().has(Trait.IN_MEMORY)) return slot.memoryRefusal(request);
         // Replicas that merge concurrent writes need no majority; each refuses for itself.
         if (slot.store.mergesConcurrentWrites()) return null;

@@ -19,6 +19,7 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.storage.shard.MergedChanges;
 import io.capstan.storage.shard.ShardChanges;
 import io.capstan.storage.shard.ShardStore;
 import java.util.LinkedHashMap;
@@ -51,11 +52,13 @@ final class ShardFeed {
     int examined;
 
     private final Catalog catalog;
+    private final LeaderlessFeed leaderless;
 
     ShardFeed(ReplicaSlot<?> slot, Catalog catalog) {
         this.slot = slot;
         this.catalog = catalog;
         resolved = new ResolvedTime(slot);
+        leaderless = new LeaderlessFeed(slot, catalog);
     }
 
     /// Why the replica does not take the poll; empty if it does.
@@ -63,6 +66,7 @@ final class ShardFeed {
         Optional<String> obstacle = FeedRules.obstacle(slot.policy());
         if (obstacle.isPresent())
             return refused(ErrorCode.FEED_UNSUPPORTED, "the table has no feed: " + obstacle.get());
+        if (slot.store.mergesConcurrentWrites()) return LeaderlessFeed.refusal(slot, poll);
         ActorStatus status = slot.actor.actor.status();
         if (!status.isLeader())
             return Optional.of(
@@ -91,11 +95,24 @@ final class ShardFeed {
                     ? refused(ErrorCode.DISK_STALLED, "the store of " + slot.shard() + " is behind")
                     : Optional.empty();
         List<FeedSpan> spans = FeedSpans.upTo(waiting.spans, bounds.until());
+        if (slot.store.mergesConcurrentWrites()) return readMerged(waiting, spans, isDue, now);
         if (FeedSpans.earliest(spans).equals(HybridTime.ZERO))
             return page(waiting, List.of(), startingNow(spans, now), true);
         // The rest of the poll's range must not wait for this shard's changes.
         if (reachesFurther(waiting)) return page(waiting, List.of(), spans, true);
         return read(waiting, isDue, now);
+    }
+
+    private Optional<Outcome> readMerged(
+            WaitingPoll waiting, List<FeedSpan> spans, boolean isDue, CurrentTime now) {
+        Outcome outcome = leaderless.read(waiting.poll, spans, now.hybrid());
+        if (!(outcome instanceof Outcome.Done done && done.result() instanceof FeedPage page))
+            return Optional.of(outcome);
+        examined += page.hasMore() ? MergedChanges.MAX_VISITED : page.changes().size();
+        if (isDue || page.hasMore() || !page.changes().isEmpty() || reachesFurther(waiting))
+            return page(waiting, page.changes(), page.spans(), page.hasMore());
+        waiting.spans = page.spans();
+        return Optional.empty();
     }
 
     private List<FeedSpan> startingNow(List<FeedSpan> spans, CurrentTime now) {
@@ -148,7 +165,9 @@ final class ShardFeed {
                 new Outcome.Done(
                         new FeedPage(changes, spans, end, laterShards(waiting), hasMore),
                         slot.shard(),
-                        ReadPosition.atIndex(store.appliedIndex(), store.appliedStamp()),
+                        store.mergesConcurrentWrites()
+                                ? LeaderlessFeed.NO_POSITION
+                                : ReadPosition.atIndex(store.appliedIndex(), store.appliedStamp()),
                         stamp));
     }
 

@@ -2,7 +2,9 @@ package io.capstan.node.host;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyChange;
@@ -22,6 +24,7 @@ import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.replica.ReplicaFences;
 import io.capstan.node.replica.ReplicaPolicies;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -30,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Applies catalog changes to the rest of the node, once per turn: to the replicas, the peers, the
 /// rows to publish, and the copy on disk.
@@ -50,6 +54,7 @@ final class CatalogSync implements HostPart {
     private final Disk disk;
     private final Replicas replicas;
     private final ReplicaPolicies policies;
+    private final ReplicaFences fences;
     private final NodeActors actors;
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
@@ -65,10 +70,10 @@ final class CatalogSync implements HostPart {
     private boolean saving;
     private boolean catalogConfirmed;
 
-    // The running policy changes: in the catalog, in the file that is being synced, and on disk.
-    private List<PolicyChange> runningSteps = List.of();
-    private List<PolicyChange> writtenSteps = List.of();
-    private List<PolicyChange> durableSteps = List.of();
+    // The steps to confirm: in the catalog, in the file that is being synced, and on disk.
+    private List<ConfirmedSteps.Step> runningSteps = List.of();
+    private List<ConfirmedSteps.Step> writtenSteps = List.of();
+    private List<ConfirmedSteps.Step> durableSteps = List.of();
 
     CatalogSync(
             Catalog catalog,
@@ -89,6 +94,7 @@ final class CatalogSync implements HostPart {
         this.disk = disk;
         this.replicas = replicas;
         this.policies = policies;
+        fences = new ReplicaFences(requests.self(), catalog, replicas);
         this.actors = actors;
         this.requests = requests;
         this.events = events;
@@ -112,7 +118,7 @@ final class CatalogSync implements HostPart {
     private void reportTables(Set<Bytes> changedKeys) {
         boolean tablesChanged = false;
         for (Bytes key : changedKeys) {
-            tablesChanged |= CatalogKeys.isTable(key);
+            tablesChanged |= CatalogKeys.isTable(key) || key.startsWith(TableCopy.PREFIX);
             if (!CatalogKeys.isShard(key)) continue;
             ShardId shard = new ShardId(key.longAt(CatalogKeys.SHARDS.length()));
             observer.shardChanged(shard, catalog.shard(shard).map(ShardDescriptor::table));
@@ -140,10 +146,15 @@ final class CatalogSync implements HostPart {
             events.followEpochs();
             for (ReplicaSlot<?> slot : policies.follow(nowNanos))
                 events.restart(slot, "its table's policy changes");
-            runningSteps = catalog.runningPolicyChanges();
+            runningSteps =
+                    steps(
+                            catalog.runningPolicyChanges().stream(),
+                            catalog.copies().fenced().stream());
+            // Writers wait until the fence is on disk.
+            if (fences.follow(now)) saveAtNanos = nowNanos;
             if (runningSteps.isEmpty()) actors.catalogPublisher.completed(List.of());
         }
-        if (!runningSteps.isEmpty()) confirmSteps();
+        if (!runningSteps.isEmpty()) confirmSteps(now);
         // The catalog may equal the bootstrap rows and still come from the system table now. Only
         // from here on can a joining node see that its row is missing.
         if (!catalogConfirmed && catalog.version() > 0) {
@@ -159,13 +170,22 @@ final class CatalogSync implements HostPart {
     }
 
     /// A step is confirmed only once it is on disk, so that no restart brings an earlier one back.
-    private void confirmSteps() {
+    private void confirmSteps(CurrentTime now) {
         if (!saving && !durableSteps.containsAll(runningSteps)) savedChanges = -1;
-        List<PolicyChange> completed =
-                runningSteps.stream()
-                        .filter(step -> durableSteps.contains(step) && policies.hasCompleted(step))
-                        .toList();
-        events.publishCatalog(actors.catalogPublisher.completed(completed));
+        List<ConfirmedSteps.Step> completed =
+                steps(
+                        catalog.runningPolicyChanges().stream().filter(policies::hasCompleted),
+                        fences.drained(now, requests).stream());
+        events.publishCatalog(
+                actors.catalogPublisher.completed(
+                        completed.stream().filter(durableSteps::contains).toList()));
+    }
+
+    private static List<ConfirmedSteps.Step> steps(
+            Stream<PolicyChange> changes, Stream<TableCopy> fenced) {
+        return Stream.concat(
+                        changes.map(ConfirmedSteps.Step::of), fenced.map(ConfirmedSteps.Step::of))
+                .toList();
     }
 
     /// The nodes that share a shard with this one; empty in a small cluster, where all nodes are
@@ -225,6 +245,6 @@ final class CatalogSync implements HostPart {
 
     @Override
     public long nextTimerNanos() {
-        return saveAtNanos;
+        return Math.min(saving ? Long.MAX_VALUE : saveAtNanos, fences.nextCheckNanos());
     }
 }

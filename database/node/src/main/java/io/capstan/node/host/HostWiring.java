@@ -30,6 +30,7 @@ import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.control.balance.Balancer;
+import io.capstan.node.control.copy.CopyJob;
 import io.capstan.node.control.epoch.EpochKeeper;
 import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.dispatch.CatalogShardDirectory;
@@ -436,7 +437,12 @@ final class HostWiring {
                         new NodeWatch(liveness::liveness, liveness::aliveFor),
                         members,
                         incomingMoves,
-                        List.of(balancer)),
+                        List.of(balancer),
+                        new CopyJob(
+                                catalog,
+                                self,
+                                new ClientId(random.stream("copies").nextLong()),
+                                this::isBusy)),
                 new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                 new EpochKeeper(catalog, calls, self),
                 new TransactionCoordinator<>(
@@ -559,6 +565,11 @@ final class HostWiring {
     /// For the actors, which are created before [#resources].
     private boolean isDiskFull() {
         return resources.isFull();
+    }
+
+    /// For the actors, which are created before [#overload].
+    private boolean isBusy() {
+        return overload.isBusy();
     }
 
     /// For the actors, which are created before [#events].

@@ -4,6 +4,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.CommandResult;
 import io.capstan.core.actor.Message;
+import io.capstan.core.actor.Replica;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -154,6 +155,10 @@ public final class ReplicaSlot<M extends Message> {
     /// Time has passed. Returns whether a split or merge still waits for transactions.
     public boolean tickDrain() {
         return Objects.requireNonNull(gate).tick();
+    }
+
+    public Replica<M> protocol() {
+        return (Replica<M>) actor.actor;
     }
 
     boolean leads() {

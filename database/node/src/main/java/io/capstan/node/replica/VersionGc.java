@@ -187,6 +187,12 @@ public final class VersionGc implements HostPart {
             slot.versionsRemovedUntil(horizon);
             slot.store.rows().recordGcHorizon(slot.versionsSince(), version, store.nextBatch());
         }
+        // The feed of a copy needs the deletions, however long the copy takes.
+        if (slot.store.mergesConcurrentWrites()
+                && catalog.copies().runningFrom(slot.store.descriptor().table()).isPresent()) {
+            run.wasHeldBack = true;
+            return true;
+        }
         if (!collector.runStep(horizon, VERSIONS_PER_STEP, store.nextBatch())) return false;
         store.compactAfterNextBatch(collector.takeEmptiedRanges());
         if (collector.nextExpiry().equals(HybridTime.MAX)) nextExpiries.remove(slot);

@@ -74,6 +74,10 @@ public final class WaitingRequests {
         return byId.values().stream().filter(entry -> matches.test(entry.request)).count();
     }
 
+    List<Request> matching(Predicate<Request> matches) {
+        return byId.values().stream().map(entry -> entry.request).filter(matches).toList();
+    }
+
     public boolean contains(RequestId id) {
         return byId.containsKey(id);
     }

@@ -33,10 +33,18 @@ sealed interface RouteResolution {
     /// The request is invalid, or was made for bounds that its shard no longer has.
     record Invalid(Outcome.Refused refusal) implements RouteResolution {}
 
+    /// The table is switching to its copy, which takes a moment.
+    record Fenced(Outcome.Refused refusal) implements RouteResolution {}
+
     /// A split has put the keys into several shards, so the request needs a transaction.
     record Divided(ShardId first) implements RouteResolution {}
 
     static RouteResolution resolve(Request request, Catalog catalog) {
+        Outcome.Refused ofCopy = new CopyGate(catalog).refusal(request).orElse(null);
+        if (ofCopy != null)
+            return ofCopy.code() == ErrorCode.SHARD_MOVED
+                    ? new Fenced(ofCopy)
+                    : new Invalid(ofCopy);
         if (!request.shard().isNone()) return resolveShard(request, catalog);
         SortedMap<Bytes, ShardDescriptor> shards = catalog.shardsOf(request.table());
         if (shards.isEmpty()) return new NotInCatalog(unknownTable(request, catalog));

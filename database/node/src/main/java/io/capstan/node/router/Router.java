@@ -254,6 +254,7 @@ public final class Router implements HostPart {
             case RouteResolution.Invalid never ->
                     finish(each, RefusalRules.truthfulOutcome(each, never.refusal()));
             case RouteResolution.Divided divided -> handOver(each, divided);
+            case RouteResolution.Fenced fenced -> awaitSwitch(now, each, fenced.refusal());
             case RouteResolution.NotInCatalog missing -> {
                 context.catalogIsStale();
                 each.lastRefusal = missing.refusal();
@@ -265,6 +266,16 @@ public final class Router implements HostPart {
                 else finish(each, RefusalRules.truthfulOutcome(each, missing.refusal()));
             }
         }
+    }
+
+    /// The wait ends before the client's own attempt does, whose outcome would then be uncertain.
+    private void awaitSwitch(CurrentTime now, RoutedRequest each, Outcome.Refused refusal) {
+        context.catalogIsStale();
+        each.lastRefusal = refusal;
+        each.isUnchecked = each.shard == null && each.request.origin().isClient();
+        if (now.monotonicNanos() - each.startNanos < ATTEMPT_TIMEOUT_NANOS / 2)
+            checkAfter(now, each, MIN_PAUSE_NANOS);
+        else finish(each, RefusalRules.truthfulOutcome(each, refusal));
     }
 
     /// The shard's newest descriptor; empty if its bounds have changed.
@@ -315,6 +326,8 @@ public final class Router implements HostPart {
                 SessionPositions.forShard(each.request, shard.shard(), catalog)
                         .withShard(shard.shard(), shard.epoch())
                         .withOrigin(context.self());
+        if (catalog.lacks(shard, Trait.ONE_ORDER))
+            routed = new CopyGate(catalog).afterCopiedRows(routed, shard.table());
         context.ask(node, each.scan == null ? routed : routed.withOperation(each.scan.next()));
     }
 

@@ -34,7 +34,9 @@ public final class TransactionValidator {
     }
 
     private static Optional<Outcome.Refused> tableRefusal(TableId id, Catalog catalog) {
-        return catalog.table(id).flatMap(TransactionalTables::refusal);
+        return new CopyGate(catalog)
+                .replaced(id)
+                .or(() -> catalog.table(id).flatMap(TransactionalTables::refusal));
     }
 
     /// The refusal of a replica of the system table or of a table without transactions.

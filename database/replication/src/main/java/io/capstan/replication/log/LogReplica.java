@@ -296,6 +296,9 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
             case "campaign" -> electionTimer.campaign();
             case "heartbeat" -> heartbeats.timerFired();
             case "flush" -> replication.flush();
+            case "exchange" -> {
+                if (state.role instanceof Leader leader) heartbeats.beginRound(leader);
+            }
             case "reads" -> reads.timerFired();
             case "snapshot" -> snapshotSender.timerFired();
             case "transfer" -> transfer.timerFired();

@@ -3,6 +3,7 @@ package io.capstan.replication.merge;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.Dot;
@@ -69,6 +70,8 @@ public record MutationHeader(
     /// A put's own expiry never equals that of the table, so that [RowVersion#ownExpiry] finds it.
     private HybridTime expiryOf(Mutation.Put put) {
         if (!put.expires()) return expiry;
+        // So a copy gives a row no expiry in a table with a ttl.
+        if (put.expiry().equals(new Expiry.At(HybridTime.MAX))) return HybridTime.ZERO;
         HybridTime own = put.expiry().resolve(coordinatorTime);
         return own.equals(expiry) ? own.next() : own;
     }

@@ -31,6 +31,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
 import io.capstan.replication.merge.ReplicaState;
 import io.capstan.replication.merge.SiblingReplacement;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Compare;
@@ -278,6 +279,9 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
             comparison.timerFired();
         } else if (timer.equals(TombstoneRelease.RELEASE)) {
             tombstones.timerFired();
+        } else if (timer.equals(Timer.EXCHANGE)) {
+            reports.requestRound();
+            catchUp.pullIfBehind(true);
         } else if (timer.equals(ReplicaState.TIMEOUT)) {
             state.timeoutFired();
         }
@@ -296,6 +300,21 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
         if (state.otherMembers.stream().noneMatch(member -> member.node().equals(node))) return;
         if (liveness == Liveness.ALIVE) reports.requestRound();
         reads.advance();
+    }
+
+    @Override
+    public Optional<HybridTime> completeUntil(long applied) {
+        if (!log.isRecovered() || state.isCatchingUp() || applied < log.durable())
+            return Optional.empty();
+        return Optional.of(HybridTime.min(members.completeUntil(), log.closedTime()));
+    }
+
+    @Override
+    public boolean isSettledSince(HybridTime time) {
+        return completeUntil(log.applied()).filter(complete -> complete.isAfter(time)).isPresent()
+                && log.applied() == log.last()
+                && !log.appended().hasRowsAhead()
+                && state.otherMembers.stream().allMatch(members::agrees);
     }
 
     /// For [MultiPrimaryGroupInvariants].

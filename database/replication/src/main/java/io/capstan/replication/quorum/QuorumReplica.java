@@ -38,6 +38,7 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.replication.merge.SiblingReplacement;
 import io.capstan.replication.merge.SiblingWrites;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
+import io.capstan.replication.quorum.membership.DepartedReplicas;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.Watermark;
 import io.capstan.replication.quorum.read.LocalReader;
@@ -375,6 +376,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             }
             case "summary" -> antiEntropy.timerFired();
             case "compare" -> merkleSync.timerFired();
+            case "exchange" -> antiEntropy.requestSummaries();
             default -> {}
         }
     }
@@ -408,6 +410,28 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     }
 
     // ---- status and invariants --------------------------------------------------------------
+
+    @Override
+    public Optional<HybridTime> completeUntil(long applied) {
+        if (!opened || applied < log.durable()) return Optional.empty();
+        if (!holdsWritesOfDeparted()) return Optional.of(HybridTime.ZERO);
+        HybridTime own = closedTimestamps.frontier().closed(state.self);
+        return Optional.of(HybridTime.min(own, closedTimestamps.completeUntil()));
+    }
+
+    @Override
+    public boolean isSettledSince(HybridTime time) {
+        return log.applied() == log.last()
+                && holdsWritesOfDeparted()
+                && antiEntropy.haveAllAgreedSince(time);
+    }
+
+    private boolean holdsWritesOfDeparted() {
+        return state.isMember()
+                && !state.isCatchingUp()
+                && (DepartedReplicas.isHeld(log.heldMutations(), state.epoch())
+                        || state.otherMembers.isEmpty());
+    }
 
     /// For [QuorumGroupInvariants].
     MutationLog log() {

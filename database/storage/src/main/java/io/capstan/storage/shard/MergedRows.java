@@ -63,6 +63,7 @@ final class MergedRows {
     private final TreeMap<Bytes, VersionedRow> deleted = new TreeMap<>();
 
     private final DotSet held;
+    private final MergedHistory history;
     private boolean heldChanged;
     private ConflictRule conflictRule = ConflictRule.LWW;
 
@@ -86,6 +87,7 @@ final class MergedRows {
                         .get(heldKey)
                         .map(stored -> DotSetCodec.INSTANCE.read(new WireReader(stored)))
                         .orElseGet(DotSet::new);
+        history = new MergedHistory(held);
     }
 
     /// Sets the rule for concurrent versions, which comes from the table's policy.
@@ -97,9 +99,18 @@ final class MergedRows {
         return held;
     }
 
+    ConflictRule conflictRule() {
+        return conflictRule;
+    }
+
+    MergedHistory history() {
+        return history;
+    }
+
     // ---- changing ---------------------------------------------------------------------------
 
     void merge(Command.Merge merge) {
+        history.merging(merge, held);
         boolean repairs = merge.mutations().isEmpty();
         for (VersionedRow row : merge.rows()) merge(row, repairs);
         for (Dot dot : merge.mutations()) {

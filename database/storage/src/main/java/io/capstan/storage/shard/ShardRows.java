@@ -210,6 +210,10 @@ public final class ShardRows {
 
     // ---- where replicas take writes in any order ----------------------------------------------
 
+    MergedRows merged() {
+        return merged;
+    }
+
     /// The mutations that the replica holds.
     public DotSet held() {
         return merged.held();

@@ -74,8 +74,12 @@ final class TombstoneGc implements ShardGc {
                 Bytes routingKey = cursor.key().slice(section.length(), cursor.key().length());
                 if (rows.hasChanged(routingKey)) continue;
                 VersionedRow row = MergedRows.decoded(cursor.value());
-                if (isRemovable(row, horizon)) batch.delete(cursor.key());
-                else noteExpiry(row);
+                if (isRemovable(row, horizon)) {
+                    batch.delete(cursor.key());
+                    rows.history().removed(row);
+                } else {
+                    noteExpiry(row);
+                }
                 // Rows count equally: the size of the value that a deletion replaced is unknown.
                 if (LiveRowScan.isLive(row, horizon)) emptied.kept(1);
                 else emptied.removed(cursor.key(), 1);

@@ -14,6 +14,7 @@ import io.capstan.client.net.security.SessionSecret;
 import io.capstan.client.net.security.SessionTransactionIds;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
@@ -234,17 +235,31 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// From any thread, before the table's first request. The client of a node trusts that node.
     void requireAttestations(TableEntry table) {
-        if (ownGroup.isEmpty() || !table.policy().has(Trait.BYZANTINE)) return;
+        if (!needsAttestations(table)) return;
         try {
-            runtime.execute(() ->
-                    connections
-                            .orElseThrow()
-                            .core()
-                            .requireAttestations(
-                                    table.id(), table.policy().replicas(), runtime::randomLong));
+            runtime.execute(() -> attest(table));
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }
+    }
+
+    private boolean needsAttestations(TableEntry table) {
+        return ownGroup.isPresent() && table.policy().has(Trait.BYZANTINE);
+    }
+
+    private void attest(TableEntry table) {
+        connections
+                .orElseThrow()
+                .core()
+                .requireAttestations(table.id(), table.policy().replicas(), runtime::randomLong);
+    }
+
+    /// Before the first request. The listener runs on the loop.
+    void onTableReplaced(Consumer<TableCopy> listener) {
+        core.onTableReplaced(copy -> {
+            if (needsAttestations(copy.target())) attest(copy.target());
+            listener.accept(copy);
+        });
     }
 
     /// From any thread.

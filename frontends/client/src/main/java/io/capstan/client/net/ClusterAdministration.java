@@ -2,10 +2,12 @@ package io.capstan.client.net;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
@@ -19,8 +21,10 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Carries out a client's operations on the cluster as a whole. [CapstanClient] documents them.
@@ -58,8 +62,61 @@ record ClusterAdministration(CapstanClient client) {
                         name, accepted.policy(), options.containsKey("consistency")));
     }
 
+    /// Only a node knows the rules of all protocols, so a copy is asked for after every refusal.
     Table alterTable(String name, Map<String, String> options, Consumer<String> progress) {
         Table table = client.table(name);
+        TableEntry entry = table.entry();
+        try {
+            return alterInPlace(table, options, progress);
+        } catch (CapstanException refusal) {
+            if (!refusal.code().equals(Optional.of(ErrorCode.IMPOSSIBLE_POLICY))
+                    || !new FeatureCheck(client, Feature.TABLE_COPIES).isUnderstood())
+                throw refusal;
+        }
+        Job job =
+                new ClusterJobs(client)
+                        .start(
+                                new AdminOperation.CopyTable(
+                                        entry.id(), name, new TreeMap<>(options)));
+        awaitCopy(job, progress);
+        return client.table(name);
+    }
+
+    private void awaitCopy(Job begun, Consumer<String> progress) {
+        Job job = begun;
+        while (!job.hasEnded()) {
+            String state =
+                    job.state() == Job.State.RUNNING
+                            ? job.detail()
+                            : job.state().name().toLowerCase(Locale.ROOT);
+            progress.accept(
+                    "job " + job.id() + ": " + (state.isEmpty() ? "starting to copy" : state));
+            client.runtime().sleep(POLL_INTERVAL);
+            if (Thread.currentThread().isInterrupted()) throw notAwaited("interrupted");
+            try {
+                job =
+                        new ClusterJobs(client)
+                                .job(job.id())
+                                .orElseThrow(() -> notAwaited("its job is no longer listed"));
+            } catch (CapstanException failure) {
+                throw failure.isUnknown()
+                        ? failure
+                        : notAwaited(String.valueOf(failure.getMessage()));
+            }
+        }
+        if (job.state() != Job.State.DONE)
+            throw CapstanException.refused(
+                    ErrorCode.ALTER_REFUSED,
+                    "the table is unchanged: job "
+                            + job.id()
+                            + (job.state() == Job.State.FAILED
+                                    ? " has failed: " + job.detail()
+                                    : " was cancelled"));
+    }
+
+    private Table alterInPlace(
+            Table table, Map<String, String> options, Consumer<String> progress) {
+        String name = table.name();
         TablePolicy from = table.policy();
         PolicyCheck check = AlterRules.apply(from, options);
         if (!(check instanceof PolicyCheck.Accepted accepted))

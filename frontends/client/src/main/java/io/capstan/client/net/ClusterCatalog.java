@@ -11,6 +11,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.SystemGroupSize;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.id.ShardId;
@@ -72,6 +73,12 @@ public final class ClusterCatalog {
                         row -> PolicyChangeCodec.INSTANCE.decode(row.value()))
                 .stream()
                 .findFirst();
+    }
+
+    /// The latest online copy of each table that has had one.
+    @Internal
+    public List<TableCopy> copies() {
+        return all(TableCopy.PREFIX, row -> TableCopy.decode(row.value()));
     }
 
     /// What a running change is doing, and what it waits for, in words.

@@ -58,6 +58,12 @@ public record ClusterJobs(CapstanClient client) {
                 CapstanClient.first(done).orElseThrow(() -> CapstanException.of(done)).value());
     }
 
+    /// Throws unless the cluster's version has online copies.
+    public void requireCopies() {
+        new FeatureCheck(client, Feature.TABLE_COPIES)
+                .require("this change copies the table, which");
+    }
+
     public void undrain(NodeId node) {
         run(new AdminOperation.UndrainNode(node));
     }

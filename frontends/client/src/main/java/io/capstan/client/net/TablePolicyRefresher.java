@@ -4,6 +4,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the policies of a client's [Table] objects current, because the client chooses the default
 /// level of a read and whether a transaction waits. Once a table has been opened, it reads the
@@ -27,14 +29,17 @@ final class TablePolicyRefresher {
     /// The newest known entry of one table, shared by all its [Table] objects.
     static final class SharedEntry {
         private volatile TableEntry entry;
+        private volatile @Nullable SharedEntry successor;
         private HybridTime stamp = HybridTime.ZERO;
 
         SharedEntry(TableEntry entry) {
             this.entry = entry;
         }
 
+        /// After an online copy, that of the table which has taken over the name.
         TableEntry get() {
-            return entry;
+            SharedEntry next = successor;
+            return next == null ? entry : next.get();
         }
 
         /// Answers may come from replicas that lag, so the rows' timestamps decide.
@@ -55,6 +60,7 @@ final class TablePolicyRefresher {
     TablePolicyRefresher(CapstanClient client, ClientEventLoop loop) {
         this.client = client;
         this.loop = loop;
+        loop.onTableReplaced(this::replaced);
     }
 
     /// `written`: the timestamp of the table's row.
@@ -64,11 +70,24 @@ final class TablePolicyRefresher {
         // A renamed table keeps its id.
         SharedEntry shared =
                 find(table.id())
-                        .filter(known -> known.get().name().equals(table.name()))
+                        .filter(known -> known.entry.name().equals(table.name()))
                         .orElseGet(() -> new SharedEntry(table));
         tables.put(table.id(), new WeakReference<>(shared));
         shared.update(table.policy(), written);
         return shared;
+    }
+
+    /// The objects of the copy's source now stand for its target.
+    synchronized void replaced(TableCopy copy) {
+        find(copy.source().id())
+                .ifPresent(old ->
+                        old.successor =
+                                open(
+                                        new TableEntry(
+                                                copy.target().id(),
+                                                old.entry.name(),
+                                                copy.target().policy()),
+                                        copy.completeAt()));
     }
 
     private Optional<SharedEntry> find(TableId table) {

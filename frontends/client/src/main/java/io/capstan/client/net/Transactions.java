@@ -8,10 +8,12 @@ import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Internal;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -143,6 +145,8 @@ public final class Transactions {
                                 ? CompletableFuture.completedFuture(time.get())
                                 : afterAbort.apply(restOfDeadline(startNanos));
                     } catch (TransactionFailure e) {
+                        // A copy has replaced the table.
+                        if (e.isRetryable()) return afterAbort.apply(restOfDeadline(startNanos));
                         throw CapstanException.of(e.outcome());
                     }
                 });
@@ -225,19 +229,40 @@ public final class Transactions {
     /// The commit timestamp of a transaction that wrote; empty if it has not committed so far.
     /// Changes nothing. Fails if a shard that may know does not answer.
     public Optional<HybridTime> findCommit(TransactionId id) {
-        return commitTime(askAllShards(new TransactionQuery.FindOutcome(Attempt.all(id))));
+        Optional<HybridTime> time =
+                commitTime(askAllShards(new TransactionQuery.FindOutcome(Attempt.all(id))));
+        if (time.isEmpty()) requireOutcomesSince(id);
+        return time;
+    }
+
+    /// The outcomes that a table had decided go with it when a copy replaces it.
+    private void requireOutcomesSince(TransactionId id) {
+        for (TableCopy copy : client.catalog(ReadOptions.DEFAULT).copies())
+            if (copy.stage() == TableCopy.Stage.SWITCHED
+                    && copy.source().policy().has(Trait.TRANSACTIONS)
+                    && id.startMillis() <= copy.completeAt().millis())
+                throw CapstanException.refused(
+                        ErrorCode.FORGOTTEN,
+                        "table '"
+                                + copy.source().name()
+                                + "' was replaced by a copy after the transaction began, and may have had its outcome; read the data to find out");
     }
 
     /// Settles an unknown outcome: like [#findCommit], but if the result is empty, the transaction
     /// can never commit any more. In a secure cluster, only the client that began it and
     /// administrators of all tables can abort it.
     public Optional<HybridTime> resolve(TransactionId id) {
-        return findCommit(id)
-                .or(() ->
-                        commitTime(
-                                askAllShards(
-                                        new TransactionCommand.Abort(
-                                                Requests.UNNUMBERED, Attempt.all(id), RESOLVED))));
+        Optional<HybridTime> time =
+                commitTime(askAllShards(new TransactionQuery.FindOutcome(Attempt.all(id))))
+                        .or(() ->
+                                commitTime(
+                                        askAllShards(
+                                                new TransactionCommand.Abort(
+                                                        Requests.UNNUMBERED,
+                                                        Attempt.all(id),
+                                                        RESOLVED))));
+        if (time.isEmpty()) requireOutcomesSince(id);
+        return time;
     }
 
     private static Optional<HybridTime> commitTime(List<ShardAnswer> answers) {

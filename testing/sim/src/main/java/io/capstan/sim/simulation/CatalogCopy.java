@@ -6,6 +6,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
@@ -62,6 +63,9 @@ final class CatalogCopy {
         } else if (CatalogKeys.isPolicyChange(row.key())) {
             PolicyChange change = PolicyChangeCodec.INSTANCE.decode(row.value());
             policyChanges.put(change.table(), change);
+        } else if (row.key().startsWith(TableCopy.PREFIX)) {
+            TableEntry target = TableCopy.decode(row.value()).target();
+            policies.putIfAbsent(target.id(), target.policy());
         } else if (CatalogKeys.isNode(row.key())) {
             nodes.add(new NodeId(row.key().longAt(CatalogKeys.NODES.length())));
         }

@@ -23,6 +23,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.Watermark;
 import io.capstan.replication.quorum.state.QuorumState;
@@ -131,6 +132,11 @@ public final class SpareReplica implements Replica<QuorumMessage> {
                         + state.shard()
                         + ", which holds no rows; retry, the request will be routed to another"
                         + " node");
+    }
+
+    @Override
+    public boolean isSettledSince(HybridTime time) {
+        return hintLog.applied() == hintLog.last();
     }
 
     /// Role `S`; the detail shows how many writes and bytes it stores, and the limits.

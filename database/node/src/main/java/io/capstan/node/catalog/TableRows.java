@@ -1,0 +1,44 @@
+package io.capstan.node.catalog;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.directory.Directory;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.ShardDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The rows of the system table that belong to a table's id.
+public final class TableRows {
+
+    private TableRows() {}
+
+    /// Deletes them all, with the shards. The rows under its name, and those of its copies, stay.
+    public static List<Mutation> removal(Catalog catalog, TableId table) {
+        List<Bytes> keys = new ArrayList<>();
+        for (Bytes key :
+                List.of(
+                        CatalogKeys.policyChange(table),
+                        Placement.key(table),
+                        JobKeys.growing(table))) if (catalog.row(key).isPresent()) keys.add(key);
+        for (ShardDescriptor shard : catalog.shardsOf(table).values())
+            keys.add(CatalogKeys.shard(shard.shard()));
+        keys.addAll(BoundsRows.keysOf(catalog, table));
+        Directory.in(catalog.rows(), table).map(Directory::keys).ifPresent(keys::addAll);
+        return keys.stream().<Mutation>map(Mutation.Delete::new).toList();
+    }
+
+    /// A split that this node has not seen would leave the row of its right half behind.
+    public static List<Condition> sameShards(Catalog catalog, TableEntry table) {
+        return catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().has(Trait.SPLITS)
+                ? List.of(BoundsRows.sameShards(catalog, table.id()))
+                : List.of();
+    }
+}
