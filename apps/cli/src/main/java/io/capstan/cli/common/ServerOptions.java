@@ -60,6 +60,9 @@ public final class ServerOptions {
                     "node replace",
                     "node remove");
 
+    /// The commands whose requests yield to others on a busy node.
+    private static final List<String> BACKGROUND = List.of("import", "export", "backup create", "restore");
+
     /// Names the cluster for all commands of a shell.
     private static final String VARIABLE = "CAPSTAN_SERVER";
 
@@ -205,6 +208,7 @@ public final class ServerOptions {
     /// the table, the request itself.
     private CapstanClient clientForCommand() {
         ClientBuilder builder = builder(remainingContacts());
+        if (BACKGROUND.stream().anyMatch(mixee.qualifiedName()::endsWith)) builder.background();
         boolean bounded = UNBOUNDED.stream().noneMatch(mixee.qualifiedName()::endsWith);
         return (bounded ? builder.totalDeadline(remainingTime()) : builder).build();
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /// Removes the rows of dropped and truncated tables in the background. It runs only some time after
 /// a write, so that the shards of an idle cluster stay quiet.
@@ -18,6 +19,12 @@ final class StorageCleanup implements WaitLimit {
 
     /// If a schema change holds the catalog for longer, the cleanup tries again later.
     private static final long LOCK_TIMEOUT_MILLIS = 1_000;
+
+    /// A batch of deletions occupies the loop of every replica, and each node's cleaner sends its own.
+    /// Without pauses, they left pgbench a fifth of its speed until a million rows were gone.
+    private static final int PAUSE_PER_BATCH_TIME = 19;
+
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
     private final Engine engine;
     private final KvDatabase store;
@@ -63,6 +70,11 @@ final class StorageCleanup implements WaitLimit {
     @Override
     public void check() {
         if (stopped) throw new SqlException(SqlState.ADMIN_SHUTDOWN, "the node stops");
+    }
+
+    @Override
+    public void batchEnded(long micros) {
+        LockSupport.parkNanos(Math.min(MAX_PAUSE.toNanos(), micros * 1_000 * PAUSE_PER_BATCH_TIME));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RetryAfter;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
@@ -163,6 +164,8 @@ final class CommitSender {
             giveUpNanos = Math.min(giveUpNanos, now + requests.port.requestDeadline().toNanos());
         if (!isLocked && (aborted.code().retry() != ErrorCode.Retry.SAFE || now >= giveUpNanos))
             throw new TransactionFailure(aborted.asRefusal());
+        // Overload is for the program to wait out: the session's budget does not cover attempts.
+        if (RetryAfter.of(aborted.asRefusal()).isPresent()) throw new TransactionFailure(aborted.asRefusal());
         requests.startNextAttempt();
         shards.clear();
         nextPart = 0;

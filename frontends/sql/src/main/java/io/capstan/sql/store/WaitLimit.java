@@ -10,4 +10,8 @@ public interface WaitLimit {
     /// How long one call may wait for a row lock before it fails with `LOCK_NOT_AVAILABLE`; 0 means
     /// without limit.
     long lockTimeoutMillis();
+
+    /// Long work has spent this time on one batch, and has no transaction open. Work that nobody
+    /// waits for may pause here.
+    default void batchEnded(long micros) {}
 }

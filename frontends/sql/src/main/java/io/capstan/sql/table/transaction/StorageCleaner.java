@@ -35,6 +35,10 @@ public final class StorageCleaner {
     /// the restore can be undone.
     static final Bytes RETIRED = StorageKeys.prefix(0).concat(Bytes.utf8("r"));
 
+    /// With more records than this it reports no batches, and so is not slowed down: garbage must not
+    /// grow faster than it is removed.
+    private static final int MAX_RECORDS_FOR_PAUSES = 32;
+
     private final Database database;
 
     public StorageCleaner(Database database) {
@@ -111,7 +115,7 @@ public final class StorageCleaner {
             String keyspace = claim.keyspace();
             if (!keyspace.equals(database.keyspace()) && !used.containsValue(keyspace))
                 dropKeyspace(claim);
-            else if (!used.containsKey(claim.storageId())) removeRows(claim);
+            else if (!used.containsKey(claim.storageId())) removeRows(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
             deleteIfHeld(claim, database.keyspace(), List.of(record));
         }
     }
@@ -151,7 +155,7 @@ public final class StorageCleaner {
         pinIfHeld(claim).ifPresent(PinnedKeyspace::drop);
     }
 
-    private void removeRows(Claim claim) {
+    private void removeRows(Claim claim, boolean mayPause) {
         KvDatabase store = database.store();
         String keyspace = claim.keyspace();
         boolean quorum =
@@ -169,8 +173,10 @@ public final class StorageCleaner {
                 };
         var rows = new KvCursor(scan -> PartitionedScan.read(scan, source), all);
         for (var page = rows.nextPage(); !page.isEmpty(); page = rows.nextPage()) {
+            long startMicros = database.unixMicros();
             if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
             else if (!deleteIfHeld(claim, keyspace, page)) return;
+            if (mayPause) database.waitLimit().batchEnded(database.unixMicros() - startMicros);
         }
     }
 
