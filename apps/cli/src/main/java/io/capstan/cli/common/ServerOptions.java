@@ -61,7 +61,8 @@ public final class ServerOptions {
                     "node remove");
 
     /// The commands whose requests yield to others on a busy node.
-    private static final List<String> BACKGROUND = List.of("import", "export", "backup create", "restore");
+    private static final List<String> BACKGROUND =
+            List.of("import", "export", "backup create", "restore");
 
     /// Names the cluster for all commands of a shell.
     private static final String VARIABLE = "CAPSTAN_SERVER";

@@ -20,8 +20,8 @@ final class StorageCleanup implements WaitLimit {
     /// If a schema change holds the catalog for longer, the cleanup tries again later.
     private static final long LOCK_TIMEOUT_MILLIS = 1_000;
 
-    /// A batch of deletions occupies the loop of every replica, and each node's cleaner sends its own.
-    /// Without pauses, they left pgbench a fifth of its speed until a million rows were gone.
+    /// A batch of deletions occupies the loop of every replica, and each node's cleaner sends its
+    /// own. Without pauses, they left pgbench a fifth of its speed until a million rows were gone.
     private static final int PAUSE_PER_BATCH_TIME = 19;
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);

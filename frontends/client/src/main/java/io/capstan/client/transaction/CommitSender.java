@@ -165,7 +165,8 @@ final class CommitSender {
         if (!isLocked && (aborted.code().retry() != ErrorCode.Retry.SAFE || now >= giveUpNanos))
             throw new TransactionFailure(aborted.asRefusal());
         // Overload is for the program to wait out: the session's budget does not cover attempts.
-        if (RetryAfter.of(aborted.asRefusal()).isPresent()) throw new TransactionFailure(aborted.asRefusal());
+        if (RetryAfter.of(aborted.asRefusal()).isPresent())
+            throw new TransactionFailure(aborted.asRefusal());
         requests.startNextAttempt();
         shards.clear();
         nextPart = 0;

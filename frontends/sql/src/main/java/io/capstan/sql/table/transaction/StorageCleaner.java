@@ -35,8 +35,8 @@ public final class StorageCleaner {
     /// the restore can be undone.
     static final Bytes RETIRED = StorageKeys.prefix(0).concat(Bytes.utf8("r"));
 
-    /// With more records than this it reports no batches, and so is not slowed down: garbage must not
-    /// grow faster than it is removed.
+    /// With more records than this it reports no batches, and so is not slowed down: garbage must
+    /// not grow faster than it is removed.
     private static final int MAX_RECORDS_FOR_PAUSES = 32;
 
     private final Database database;
@@ -115,7 +115,8 @@ public final class StorageCleaner {
             String keyspace = claim.keyspace();
             if (!keyspace.equals(database.keyspace()) && !used.containsValue(keyspace))
                 dropKeyspace(claim);
-            else if (!used.containsKey(claim.storageId())) removeRows(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
+            else if (!used.containsKey(claim.storageId()))
+                removeRows(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
             deleteIfHeld(claim, database.keyspace(), List.of(record));
         }
     }
