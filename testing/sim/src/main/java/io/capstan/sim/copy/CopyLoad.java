@@ -23,7 +23,7 @@ import java.util.TreeMap;
 ///
 /// Laws: those of [StaleReadCheck] and [RowPairs]. In half of the runs every policy is
 /// linearizable, and so must the whole history be, which also shows a write that took effect twice.
-public final class CopyLoad implements ClientLoad {
+final class CopyLoad implements ClientLoad {
 
     private final ExternalWorkload.Run run;
     private final Workload workload;
@@ -33,12 +33,12 @@ public final class CopyLoad implements ClientLoad {
     private boolean stopped;
 
     /// The last client is the operator.
-    public CopyLoad(
-            ExternalWorkload.Run run, List<SimClient> clients, List<OperationObserver> observers) {
+    CopyLoad(ExternalWorkload.Run run) {
         this.run = run;
+        List<SimClient> clients = run.clients();
         Randomness random = new Randomness(run.config().seed()).stream(CopyPlan.NAME);
         boolean staysLinearizable = random.nextBoolean();
-        List<OperationObserver> checks = new ArrayList<>(observers);
+        List<OperationObserver> checks = new ArrayList<>(run.observers());
         checks.add(new ReadOriginCheck(run.violations()));
         checks.add(new StaleReadCheck(run.violations(), run.config().clockErrorMillis()));
         if (staysLinearizable) checks.add(new LinearizabilityCheck(run.violations(), false));
@@ -78,6 +78,11 @@ public final class CopyLoad implements ClientLoad {
         workload.start(forNanos);
         conversions.start();
         pairs.start();
+    }
+
+    @Override
+    public boolean replacesTables() {
+        return true;
     }
 
     @Override

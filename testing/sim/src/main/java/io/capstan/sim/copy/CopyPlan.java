@@ -1,14 +1,15 @@
 package io.capstan.sim.copy;
 
 import io.capstan.core.trace.CoverageMark;
+import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
-import io.capstan.sim.swarm.WorkloadPlan;
+import io.capstan.sim.workload.ClientLoad;
 import java.util.List;
 
 /// The workload `copy`: a table is copied to one policy after another while clients use it
 /// ([CopyLoad]).
-public record CopyPlan() implements WorkloadPlan {
+public record CopyPlan() implements ExternalWorkload {
 
     public static final String NAME = "copy";
 
@@ -35,6 +36,11 @@ public record CopyPlan() implements WorkloadPlan {
     @Override
     public boolean suits(TableSpec table) {
         return table.isDefault();
+    }
+
+    @Override
+    public ClientLoad newLoad(Run run) {
+        return new CopyLoad(run);
     }
 
     @Override

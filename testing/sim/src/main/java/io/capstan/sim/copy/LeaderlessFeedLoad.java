@@ -6,7 +6,6 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.time.HybridTime;
-import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.crdt.CrdtLoad;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TableSpec;
@@ -22,7 +21,7 @@ import java.util.List;
 /// Law: once the replicas agree, the last state that a reader has got of each row is theirs. So it
 /// has every acknowledged write or a newer state, deletions too. Only a reader of a table with a
 /// short `version_age` may get an error, and then starts again.
-public final class LeaderlessFeedLoad implements ClientLoad {
+final class LeaderlessFeedLoad implements ClientLoad {
 
     private static final long POLL_NANOS = 200_000_000;
 
@@ -33,9 +32,9 @@ public final class LeaderlessFeedLoad implements ClientLoad {
     private final List<MirroringReader> readers = new ArrayList<>();
 
     /// The last client reads the feeds.
-    public LeaderlessFeedLoad(
-            ExternalWorkload.Run run, List<SimClient> clients, List<OperationObserver> observers) {
+    LeaderlessFeedLoad(ExternalWorkload.Run run) {
         this.run = run;
+        List<SimClient> clients = run.clients();
         client = clients.getLast();
         random = new Randomness(run.config().seed()).stream(LeaderlessFeedPlan.NAME);
         List<SimClient> others = clients.subList(0, clients.size() - 1);
@@ -49,7 +48,7 @@ public final class LeaderlessFeedLoad implements ClientLoad {
                                 random.stream("traffic"),
                                 others,
                                 List.of(),
-                                observers);
+                                run.observers());
     }
 
     @Override

@@ -4,15 +4,16 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
-import io.capstan.sim.swarm.WorkloadPlan;
+import io.capstan.sim.workload.ClientLoad;
 import java.util.List;
 
 /// The workload `leaderless-feed`: readers follow the feeds of leaderless tables
 /// ([LeaderlessFeedLoad]).
-public record LeaderlessFeedPlan() implements WorkloadPlan {
+public record LeaderlessFeedPlan() implements ExternalWorkload {
 
     public static final String NAME = "leaderless-feed";
 
@@ -44,6 +45,11 @@ public record LeaderlessFeedPlan() implements WorkloadPlan {
     @Override
     public boolean tolerates(FaultKind kind) {
         return kind != FaultKind.CREATE_TABLE;
+    }
+
+    @Override
+    public ClientLoad newLoad(Run run) {
+        return new LeaderlessFeedLoad(run);
     }
 
     @Override

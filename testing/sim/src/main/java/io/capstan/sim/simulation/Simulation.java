@@ -8,10 +8,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.node.Protocols;
 import io.capstan.sim.byzantine.Liars;
-import io.capstan.sim.copy.CopyLoad;
-import io.capstan.sim.copy.CopyPlan;
-import io.capstan.sim.copy.LeaderlessFeedLoad;
-import io.capstan.sim.copy.LeaderlessFeedPlan;
 import io.capstan.sim.crdt.CrdtLoad;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.AllowedAnomalies;
@@ -132,7 +128,9 @@ public final class Simulation {
                         violations,
                         isolation,
                         operationCounts,
-                        counters::markReached);
+                        counters::markReached,
+                        clients,
+                        List.of(observer, operationCounts));
         this.workload =
                 switch (plan.overrides().transactions().orElse(null)) {
                     case TransactionPlan transactions ->
@@ -146,11 +144,6 @@ public final class Simulation {
                                     what -> observer.eventOccurred(0, what));
                     case ExternalWorkload external -> external.newLoad(run);
                     case HealingPlan _ -> new HealingLoad(run, admin, clients);
-                    case CopyPlan _ ->
-                            new CopyLoad(run, clients, List.of(observer, operationCounts));
-                    case LeaderlessFeedPlan _ ->
-                            new LeaderlessFeedLoad(
-                                    run, clients, List.of(observer, operationCounts));
                     case RegionsPlan _ -> new RegionsLoad(run, admin);
                     case NodesPlan _ -> new CatalogLoad(run, admin, clients);
                     case null, default ->
@@ -362,7 +355,7 @@ public final class Simulation {
                         && awaitReplacements()
                         && awaitAlterations()
                         && awaitResharding();
-        if (answered && workload instanceof CopyLoad) answered = learnTablesOfWorkload();
+        if (answered && workload.replacesTables()) answered = learnTablesOfWorkload();
         if (answered && mustConvergeBeforeLastReads()) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
@@ -376,7 +369,7 @@ public final class Simulation {
     /// Without linearizable reads, they would prove nothing while replicas lag behind.
     private boolean mustConvergeBeforeLastReads() {
         return workload instanceof RegionsLoad
-                || workload instanceof CopyLoad
+                || workload.replacesTables()
                 || config.tables().stream()
                         .filter(table -> table.policy().replication().equals(config.protocol()))
                         .anyMatch(table -> !table.has(Trait.LEADER) || !table.isLinearizable());
@@ -428,8 +421,8 @@ public final class Simulation {
 
     /// An external workload creates and drops tables that the administrator has not heard of.
     private boolean learnTablesOfWorkload() {
-        if (!(plan.overrides().transactions().orElse(null) instanceof ExternalWorkload)
-                && !(workload instanceof CopyLoad)) return true;
+        if (!(plan.overrides().transactions().orElse(null) instanceof ExternalWorkload))
+            return true;
         boolean[] read = new boolean[1];
         admin.readCatalog(succeeded -> read[0] = succeeded);
         return awaitOrReport(

@@ -34,6 +34,11 @@ public interface ClientLoad {
         return Optional.empty();
     }
 
+    /// Whether tables get other ids and policies than those of the configuration.
+    default boolean replacesTables() {
+        return false;
+    }
+
     /// Starts no further operations.
     void stop();
 
