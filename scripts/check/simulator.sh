@@ -16,6 +16,8 @@ transactions  3  300 raft --ops 600 --workload transactions --isolation serializ
 transactions  3  300 raft --ops 600 --workload transactions --isolation snapshot
 transactions  3  300 raft --ops 600 --workload transactions --isolation read-committed
 sql           1  300 raft --ops 400 --workload sql
+sagas         1  300 raft --ops 80 --workload sagas
+sagas         1   30 raft --ops 80 --workload sagas --reshard
 nodes         4 1000 raft --ops 400 --workload nodes
 nodes         2   40 raft --ops 400 --workload nodes-healing
 reshard       3   70 raft --ops 300 --reshard
@@ -87,6 +89,7 @@ primary       /replication/primarybackup/ /node/control/epoch/
 multi-primary /replication/multiprimary/ /replication/merge/
 crdt          /core/crdt/ /replication/merge/
 pbft          /replication/pbft/ /node/keys/ /core/attest/ /sim/byzantine/
+sagas         frontends/saga/ /client/saga/ /sqlsim/saga/
 transactions  /transaction/
 sql           /sql/table/ /sql/ddl/ frontends/sqlstore/ frontends/backup/ testing/sqlsim/
 END

@@ -22,6 +22,7 @@ import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
 import io.capstan.sqlsim.program.Tenants;
+import io.capstan.sqlsim.saga.SagaWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +39,11 @@ public record SqlPlan(
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
 
-    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`, `nodes-healing`,
+    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`, `nodes-healing`,
     /// `feeds` and `regions`.
     public static CampaignOverrides withWorkload(
             CampaignOverrides overrides, String workload, String level) {
+        if (workload.equals(SagaWorkload.NAME)) return overrides.withWorkload(new SagaWorkload());
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
         if (workload.equals(CopyPlan.NAME)) return overrides.withWorkload(new CopyPlan());

@@ -91,6 +91,7 @@ final class SimOptions {
                     "Run transactions instead of single requests: list-append, bank, rw-register,"
                             + " phantom, locked-append, or 'transactions' for all of them; 'sql' for SQL"
                             + " sessions with migrations and restores; 'nodes' for a cluster that shrinks and grows;"
+                            + " 'sagas' for sagas over tables, SQL and HTTP services;"
                             + " 'nodes-healing' for one whose nodes are drained and healed;"
                             + " '3pc' and 'sql-3pc' for transactions and SQL with three-phase commits;"
                             + " 'regions' for requests at local_majority.")

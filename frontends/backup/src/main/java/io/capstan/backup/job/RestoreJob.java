@@ -13,6 +13,7 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -313,7 +314,7 @@ public final class RestoreJob {
         return table != null ? table.policy() : Objects.requireNonNull(policies.get(name));
     }
 
-    /// Leaves out the SQL engine's own rows.
+    /// Leaves out the SQL engine's own rows. Removes the leases of sagas, so that none runs on.
     private void compare(
             String step, String name, SavedTable saved, BiConsumer<SavedRow, SavedRow> action) {
         progress.begin(step + " " + name, saved.rows(), "rows");
@@ -327,7 +328,10 @@ public final class RestoreJob {
                 (before, wanted) -> {
                     if (!wanted.isDeleted()) progress.advance();
                     Bytes key = saved.partitioning().key(wanted.routingKey());
-                    if (!isSql || !isEnginesOwn(key, wanted)) action.accept(before, wanted);
+                    if (SagaRows.isLease(name, key)) {
+                        if (!before.isDeleted())
+                            action.accept(before, new SavedRow(wanted.routingKey(), List.of()));
+                    } else if (!isSql || !isEnginesOwn(key, wanted)) action.accept(before, wanted);
                 });
     }
 

@@ -29,6 +29,9 @@ public final class ViolationCollector {
     /// A sequence gave out a value twice.
     public static final String SEQUENCE = "sequence";
 
+    /// A saga is neither done nor undone, or a step took effect twice or out of order.
+    public static final String SAGA = "saga";
+
     /// A scan skipped or repeated a row.
     public static final String SCAN = "scan";
 
@@ -71,6 +74,7 @@ public final class ViolationCollector {
                     INDEX,
                     CONSTRAINT,
                     SEQUENCE,
+                    SAGA,
                     SCAN,
                     FEED,
                     BOUNDS,

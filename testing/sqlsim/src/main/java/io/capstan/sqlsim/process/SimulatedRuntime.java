@@ -33,6 +33,7 @@ final class SimulatedRuntime implements ClientRuntime {
     private final Map<SimulatedThread, Double> threads = new LinkedHashMap<>();
 
     private @Nullable SimulatedThread running;
+    private long pausedUntilNanos;
     private boolean ended;
 
     SimulatedRuntime(
@@ -81,8 +82,14 @@ final class SimulatedRuntime implements ClientRuntime {
         scheduler.at(
                 scheduler.nanos() + nanos,
                 () -> {
-                    if (!ended) task.run();
+                    if (ended) return;
+                    if (scheduler.nanos() >= pausedUntilNanos) task.run();
+                    else after(pausedUntilNanos - scheduler.nanos(), task);
                 });
+    }
+
+    void pause(long nanos) {
+        pausedUntilNanos = Math.max(pausedUntilNanos, scheduler.nanos() + nanos);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.VersionCopies;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -99,10 +100,18 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
 
     /// Opens a session. Call it, and all else that waits, on a thread of this process.
     public SqlSession open(String database, SqlClient sqlClient) {
+        return open("capstan", database, new TreeMap<>(), sqlClient);
+    }
+
+    public SqlSession open(
+            String user, String database, Map<String, String> settings, SqlClient sqlClient) {
         return engine.open(
-                store,
-                new OpenSessionRequest("capstan", database, new TreeMap<>(), ++sessions),
-                sqlClient);
+                store, new OpenSessionRequest(user, database, settings, ++sessions), sqlClient);
+    }
+
+    /// Its threads and timers stand still for this time, while its node goes on.
+    public void pause(long nanos) {
+        runtime.pause(nanos);
     }
 
     /// One run of the background cleaner.

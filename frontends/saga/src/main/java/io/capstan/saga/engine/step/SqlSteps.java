@@ -90,7 +90,7 @@ final class SqlSteps {
     /// Throws what every attempt would meet, as far as planning the statements shows it.
     void check(String owner, SagaAction.Sql sql, Duration time) {
         try (StepSession session = open(owner, sql, time)) {
-            sql.statements().forEach(session::prepare);
+            sql.statements().forEach(session::check);
         } catch (SqlException failure) {
             throw new StepFailure(
                     kindOf(failure) == Kind.FAILED ? Kind.FAILED : Kind.DENIED, describe(failure));

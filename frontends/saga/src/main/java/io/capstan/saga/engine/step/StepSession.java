@@ -61,7 +61,11 @@ final class StepSession implements AutoCloseable {
     }
 
     void command(String text) {
-        Portal portal = session.parse(text).getFirst().prepareOnce().bind(new Object[0]);
+        run(session.parse(text).getFirst().prepareOnce());
+    }
+
+    private void run(PreparedStatement statement) {
+        Portal portal = statement.bind(new Object[statement.parameterTypes().size()]);
         try {
             var _ = portal.next();
         } finally {
@@ -70,8 +74,21 @@ final class StepSession implements AutoCloseable {
         session.sync();
     }
 
+    /// Preparing checks no grants. `EXPLAIN` does, and runs nothing; any other error that it finds
+    /// may come from the missing values.
+    void check(SqlStatement statement) {
+        List<Integer> types =
+                prepare(statement).parameterTypes().stream().map(SqlType::oid).toList();
+        try {
+            run(session.parse("EXPLAIN " + statement.text()).getFirst().prepare(types));
+        } catch (SqlException failure) {
+            if (failure.state() == SqlState.INSUFFICIENT_PRIVILEGE) throw failure;
+            session.fail();
+        }
+    }
+
     /// Any other kind of statement could end the transaction, or take effect outside it.
-    PreparedStatement prepare(SqlStatement statement) {
+    private PreparedStatement prepare(SqlStatement statement) {
         List<Statement> parsed = Parser.parse(statement.text());
         if (parsed.size() != 1
                 || !(parsed.getFirst() instanceof Query || parsed.getFirst() instanceof Dml))
