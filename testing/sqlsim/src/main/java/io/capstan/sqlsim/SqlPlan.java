@@ -39,8 +39,8 @@ public record SqlPlan(
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
 
-    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`, `nodes-healing`,
-    /// `feeds` and `regions`.
+    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`,
+    /// `nodes-healing`, `feeds` and `regions`.
     public static CampaignOverrides withWorkload(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(SagaWorkload.NAME)) return overrides.withWorkload(new SagaWorkload());

@@ -1,0 +1,183 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.saga.KeyOperation;
+import io.capstan.client.saga.RetryPolicy;
+import io.capstan.client.saga.SagaAction;
+import io.capstan.client.saga.SagaDefinition;
+import io.capstan.client.saga.SagaState;
+import io.capstan.client.saga.SagaStatus;
+import io.capstan.client.saga.SagaStep;
+import io.capstan.client.saga.SagaValue;
+import io.capstan.client.saga.SqlStatement;
+import io.capstan.client.saga.wire.SagaRows;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
+import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.engine.port.HttpAnswer;
+import io.capstan.saga.engine.port.HttpCall;
+import io.capstan.saga.engine.port.HttpCaller;
+import io.capstan.saga.engine.port.SagaPorts;
+import io.capstan.saga.store.SagaPage;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
+    private static final SagaStep CALL =
+            SagaStep.of("call", SagaAction.http("POST", "http://service/"))
+                    .withRetry(new RetryPolicy(100, Duration.ofSeconds(2), Duration.ofSeconds(2)));
+    private static final SagaStep ORDER =
+            SagaStep.of(
+                            "order",
+                            sql("INSERT INTO orders VALUES (1, $1) RETURNING id", "${input.name}"))
+                    .compensatedBy(sql("DELETE FROM orders WHERE id = $1", "${steps.order.id}"));
+    private static final SagaValue.Fields INPUT =
+            SagaValue.fields(Map.of("name", "'); DROP TABLE orders; --"));
+
+    private final List<HttpCall> calls = new ArrayList<>();
+    private List<Grant> grants = List.of(Grant.EVERYTHING);
+    private int status = 503;
+    private SqlConnection connection;
+    private SagaEngine engine;
+
+    @BeforeEach
+    void startEngine() {
+        connection = connect(1);
+        SqlProcess process = connection.process();
+        run(connection, "CREATE TABLE orders (id int PRIMARY KEY, name text)");
+        Executor threads = task -> process.startThread(0, task, () -> {});
+        engine =
+                new SagaEngine(
+                        process.client(),
+                        new SagaPorts(
+                                "n1", threads, this, process::open, _ -> new Permissions(grants)));
+        engine.start();
+    }
+
+    @Override
+    public Optional<String> refusal(URI url) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<HttpAnswer> send(HttpCall call) {
+        calls.add(call);
+        return CompletableFuture.completedStage(
+                new HttpAnswer.Response(status, new SagaValue.Null(), Duration.ZERO));
+    }
+
+    private static SagaAction sql(String text, String... parameters) {
+        return SagaAction.sql("capstan", SqlStatement.of(text, parameters));
+    }
+
+    private <T> T call(Supplier<T> work) {
+        return on(connection.process(), work);
+    }
+
+    private SagaStatus start(String id, SagaStep... steps) {
+        SagaDefinition saga =
+                Stream.of(steps)
+                        .reduce(
+                                SagaDefinition.named("trip"),
+                                SagaDefinition::then,
+                                (one, _) -> one);
+        return call(() -> engine.run("ann", id, saga, INPUT));
+    }
+
+    private SagaStatus after(int seconds, String id) {
+        pass(seconds);
+        return call(() -> engine.find(id)).orElseThrow();
+    }
+
+    @Test
+    void aSagaRunsOncePerIdAndOnlyWithWhatItsOwnerMayDoThen() {
+        SagaStep put =
+                SagaStep.of("put", SagaAction.transaction(new KeyOperation.Put("notes", "k", "v")));
+        assertThatThrownBy(() -> start("a", ORDER, put))
+                .hasMessageEndingWith("step put: there is no table notes");
+        assertThatThrownBy(() -> start("a", SagaStep.of("end", sql("COMMIT"))))
+                .hasMessageContaining("not one SELECT");
+        call(() -> {
+            connection.process().client().createTable("notes", Map.of());
+            return true;
+        });
+
+        start("a", ORDER, CALL, put);
+        start("a", ORDER, CALL, put);
+        assertThatThrownBy(() -> start("a", ORDER)).hasMessageStartingWith("CAP-2002");
+        start("b", ORDER);
+        assertThat(after(1, "b").detail()).contains("23505");
+        assertThat(run(connection, "SELECT length(name) FROM orders")).containsExactly(25L);
+
+        grants = List.of();
+        status = 200;
+        assertThat(after(3, "a").detail()).contains("user ann lacks the privilege write");
+        assertThat(run(connection, "SELECT id FROM orders")).isEmpty();
+        SagaPage first = call(() -> engine.list(Optional.empty(), false, Bytes.EMPTY, 1));
+        SagaPage second = call(() -> engine.list(Optional.empty(), false, first.next(), 1));
+        assertThat(Stream.of(first, second).map(page -> page.sagas().getFirst().id()))
+                .containsExactly("b", "a");
+    }
+
+    @Test
+    void aRestoredSagaCallsNobodyUntilItIsResumed() {
+        start("a", ORDER, CALL);
+        pass(1);
+        CapstanClient client = connection.process().client();
+        var files = new MemoryLocation();
+        var progress = new Progress(0, _ -> {});
+        Manifest backup =
+                call(() ->
+                        new BackupJob(client, files, progress)
+                                .run(TableSelection.ALL, Optional.empty(), Optional.empty()));
+        var options = new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true);
+        call(() -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
+        status = 200;
+        calls.clear();
+
+        assertThat(after(12, "a").state()).isEqualTo(SagaState.PAUSED);
+        assertThat(calls).isEmpty();
+        call(() -> engine.resume("a", "root", false));
+        assertThat(after(3, "a").state()).isEqualTo(SagaState.DONE);
+        assertThat(run(connection, "SELECT id FROM orders")).containsExactly(1L);
+        assertThat(
+                        call(() ->
+                                        client.table(SagaRows.TABLE)
+                                                .page(
+                                                        Bytes.EMPTY,
+                                                        Bytes.utf8("p"),
+                                                        9,
+                                                        Bytes.EMPTY,
+                                                        ReadOptions.DEFAULT))
+                                .rows())
+                .as("leases, runners and marks")
+                .isEmpty();
+    }
+}
