@@ -32,6 +32,7 @@ feeds         2   30 paxos --ops 300 --reshard --workload feeds
 feeds         2   30 primary_backup --ops 300 --reshard --workload feeds --policy ack=sync
 regions       3   30 raft --ops 300 --workload regions
 memory        3   30 raft --ops 300 --workload memory
+near-cache    3   30 raft --ops 300 --workload near-cache
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable
@@ -81,6 +82,7 @@ directory     /node/control/directory/ /core/directory/
 feeds         /feed/ /storage/shard/
 regions       /core/locality/ /replication/quorum/ /node/router/
 memory        /replication/raft/ /replication/log/ /node/replica/ /storage/shard/Memory /storage/shard/HeapStore /sim/cache/
+near-cache    /client/cache/ /feed/ /sim/cache/
 corners       /replication/quorum/ /core/quorum/
 raft          /replication/raft/ /replication/log/ database/storage/ /node/host/ /node/router/
 quorum        /replication/quorum/ /replication/merge/ /core/version/

@@ -19,6 +19,7 @@ declare -A new_kinds=(
     [asynchronous]='primary_backup --ack async'
     [multi_primary]='multi_primary --conflict lww'
     [pbft]='pbft'
+    [memory]='raft --durability memory --max-bytes 1MiB'
     [quorum_crdts]='quorum --conflict crdt'
     [multi_primary_crdts]='multi_primary --conflict crdt'
 )

@@ -11,6 +11,7 @@ import io.capstan.cli.common.Version;
 import io.capstan.cli.config.ConfigCommand;
 import io.capstan.cli.directory.DirectoryCommand;
 import io.capstan.cli.doctor.DoctorCommand;
+import io.capstan.cli.feed.FeedCommand;
 import io.capstan.cli.help.CompletionCommand;
 import io.capstan.cli.help.HelpCommand;
 import io.capstan.cli.job.JobCommand;
@@ -162,6 +163,7 @@ public final class Capstan {
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
         verbs.put("saga", () -> SagaCommand.with(terminal));
         verbs.put("crdt", () -> new CrdtCommand(terminal));
+        verbs.put("feed", () -> new FeedCommand(terminal));
         verbs.put(
                 "shard",
                 () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));

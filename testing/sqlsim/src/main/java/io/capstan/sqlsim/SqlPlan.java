@@ -4,6 +4,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.cache.MemoryPlan;
+import io.capstan.sim.cache.NearCachePlan;
 import io.capstan.sim.copy.CopyPlan;
 import io.capstan.sim.copy.LeaderlessFeedPlan;
 import io.capstan.sim.feed.FeedPlan;
@@ -49,6 +50,7 @@ public record SqlPlan(
         if (workload.equals(CopyPlan.NAME)) return overrides.withWorkload(new CopyPlan());
         if (workload.equals(LeaderlessFeedPlan.NAME))
             return overrides.withWorkload(new LeaderlessFeedPlan());
+        if (workload.equals(NearCachePlan.NAME)) return overrides.withWorkload(new NearCachePlan());
         if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
         if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());

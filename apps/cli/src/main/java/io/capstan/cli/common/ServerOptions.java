@@ -40,6 +40,7 @@ public final class ServerOptions {
             List.of(
                     "import",
                     "export",
+                    "capstan feed",
                     "scan",
                     "backup create",
                     "restore",

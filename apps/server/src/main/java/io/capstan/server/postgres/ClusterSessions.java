@@ -88,6 +88,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
             security.get().access().onRolesDropped(settings::request);
+            security.get().access().sqlFeeds().readCatalogsWith(client);
         }
     }
 

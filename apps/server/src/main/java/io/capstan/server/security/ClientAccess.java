@@ -50,6 +50,7 @@ public final class ClientAccess implements AccessControl {
 
     private final RoleCache roles;
     private final AuditLog audit;
+    private final SqlFeedGrants sqlFeeds = new SqlFeedGrants();
 
     /// A client may have reached this node under several addresses; its newest login counts.
     private final Map<NodeId, List<Session>> sessions = new ConcurrentHashMap<>();
@@ -66,6 +67,10 @@ public final class ClientAccess implements AccessControl {
     /// `listener` learns of the roles that native clients drop through this node. It must not wait.
     public void onRolesDropped(Consumer<List<String>> listener) {
         onRolesDropped = listener;
+    }
+
+    public SqlFeedGrants sqlFeeds() {
+        return sqlFeeds;
     }
 
     /// Holds until the channel closes.
@@ -201,7 +206,7 @@ public final class ClientAccess implements AccessControl {
             return denied(user + " is no longer a user; log in as another one");
         if (!session.owns(request))
             return denied("the request has the id of another session; use your own");
-        return new RequestRules(user, permissions.get(), catalog, request).refusal();
+        return new RequestRules(user, permissions.get(), catalog, request, sqlFeeds).refusal();
     }
 
     private static Optional<Outcome.Refused> denied(String why) {

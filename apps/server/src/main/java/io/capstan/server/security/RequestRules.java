@@ -30,6 +30,7 @@ import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
@@ -65,9 +66,16 @@ final class RequestRules {
     private final Permissions permissions;
     private final Catalog catalog;
     private final Request request;
+    private final SqlFeedGrants sqlFeeds;
 
     /// The caller has checked that the request has the id of its session.
-    RequestRules(String user, Permissions permissions, Catalog catalog, Request request) {
+    RequestRules(
+            String user,
+            Permissions permissions,
+            Catalog catalog,
+            Request request,
+            SqlFeedGrants sqlFeeds) {
+        this.sqlFeeds = sqlFeeds;
         this.request = request;
         this.user = user;
         this.permissions = permissions;
@@ -142,7 +150,7 @@ final class RequestRules {
         switch (query) {
             case Query.Get get -> get.keys().forEach(key -> require(READ, table, key));
             case Query.Scan scan -> requireRange(table, scan.from(), scan.until());
-            case FeedPoll poll -> requireRange(table, poll.keys().from(), poll.keys().until());
+            case FeedPoll poll -> follow(table, poll.keys());
             case Query.Digest _, TransactionQuery.ListActivity _ ->
                     require(Grant.on(READ, table.name()));
             case TransactionQuery.Read read -> read(table, read);
@@ -155,6 +163,16 @@ final class RequestRules {
             // A client does not know which shard decided its transaction, and asks all.
             case TransactionQuery.FindOutcome _ -> {}
         }
+    }
+
+    private void follow(TableEntry table, KeyRange keys) {
+        if (permissions.include(Grant.on(READ, table.name()))
+                || !sqlFeeds.decides(table.name(), keys)) {
+            requireRange(table, keys.from(), keys.until());
+            return;
+        }
+        Optional<Outcome.Refused> refusal = sqlFeeds.refusal(user, permissions, table.name(), keys);
+        if (refusal.isPresent()) throw new Denied(refusal.get().code(), refusal.get().message());
     }
 
     private void read(TableEntry table, TransactionQuery.Read read) {

@@ -1,6 +1,5 @@
 package io.capstan.storage.shard;
 
-import io.capstan.backup.cluster.Snapshot;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ReplicaId;
@@ -11,8 +10,6 @@ import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sql.execution.Cursor;
-import io.capstan.sql.relation.View;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

@@ -238,6 +238,17 @@ public final class CapstanClient implements AutoCloseable {
                 .thenCompose(found -> Feed.open(connection, found.entry(), options, deadline));
     }
 
+    /// Keeps up to `maxBytes` of the table's rows in this process, for reads at `bounded(d)`.
+    public NearCache nearCache(String table, long maxBytes) {
+        return nearCache(table, maxBytes, NearCache.USUAL_CLOCK_ERROR);
+    }
+
+    /// The same in a cluster whose nodes have another `clock.max_error` than 250 ms.
+    public NearCache nearCache(String table, long maxBytes, Duration clockError) {
+        var unused = await(new FeatureCheck(this, Feature.FEEDS).requireAsync("a near cache"));
+        return new NearCache(connection, table(table), maxBytes, clockError, deadline);
+    }
+
     /// Creates a table; an existing name is refused with `CAP-1302`.
     public void createTable(String name, TablePolicy policy) {
         createTable(new AdminOperation.CreateTable(name, policy));

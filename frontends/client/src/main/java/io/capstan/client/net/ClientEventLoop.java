@@ -366,6 +366,11 @@ final class ClientEventLoop implements AutoCloseable {
         return onLoop(() -> core.clusterTime(now(), runtime.wallMillis()));
     }
 
+    /// The same without waiting for the loop.
+    CompletableFuture<HybridTime> clusterTimeAsync() {
+        return askLoop(this::clusterTime);
+    }
+
     /// From any thread.
     boolean hasHeardFromNode() {
         return onLoop(core::hasHeardFromNode);

@@ -44,7 +44,7 @@ public final class Identifiers {
     }
 
     /// Lowers only the letters A to Z, as PostgreSQL does in UTF-8.
-    static String fold(String word) {
+    public static String fold(String word) {
         char[] letters = word.toCharArray();
         for (int i = 0; i < letters.length; i++) {
             if (letters[i] >= 'A' && letters[i] <= 'Z') {

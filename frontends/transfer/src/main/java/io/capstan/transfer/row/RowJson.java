@@ -5,6 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /// Writes a row as the fields of an object: `"key":"k","value":"v"`. If the key or the value is not
@@ -26,12 +27,22 @@ public final class RowJson {
     /// `"key":"k","values":["v","w"],"context":"…"`.
     public static void writeFields(
             JsonGenerator out, Bytes key, List<Bytes> values, String context) {
+        writeValues(out, key, values, Optional.of(context));
+    }
+
+    /// The same without a context.
+    public static void writeFields(JsonGenerator out, Bytes key, List<Bytes> values) {
+        writeValues(out, key, values, Optional.empty());
+    }
+
+    private static void writeValues(
+            JsonGenerator out, Bytes key, List<Bytes> values, Optional<String> context) {
         boolean text = isText(key) && values.stream().allMatch(RowJson::isText);
         out.writeStringProperty("key", encoded(key, text));
         out.writeArrayPropertyStart("values");
         for (Bytes value : values) out.writeString(encoded(value, text));
         out.writeEndArray();
-        out.writeStringProperty("context", context);
+        context.ifPresent(given -> out.writeStringProperty("context", given));
         writeEncoding(out, text);
     }
 

@@ -73,7 +73,8 @@ public final class JsonConstruction {
         return join(new StringJoiner(", ", "{", "}"), a.count() / 2, i -> member(a, 2 * i));
     }
 
-    private static String toJson(SqlType type, @Nullable Object value, TypeContext context) {
+    /// As `to_json` writes it.
+    public static String toJson(SqlType type, @Nullable Object value, TypeContext context) {
         if (value == null) return "null";
         if (value instanceof ArrayValue array)
             return CompositeText.nest(

@@ -69,6 +69,15 @@ public final class StoredCatalog {
         catalog = version == 0 ? SqlCatalog.INITIAL : new SqlCatalog(version, entries);
     }
 
+    /// The definitions among the rows of [StorageKeys#CATALOG_ENTRIES] in this main keyspace.
+    public static SqlCatalog ofEntries(String keyspace, Map<Bytes, Bytes> entryRows) {
+        List<CatalogEntry> entries = new ArrayList<>();
+        entryRows.forEach((key, value) -> {
+            if (isEntry(key)) entries.add(moved(CatalogCodec.decode(value), keyspace));
+        });
+        return new SqlCatalog(0, entries);
+    }
+
     /// Whether this key among the entries is a definition.
     public static boolean isEntry(Bytes key) {
         return !key.equals(RESTORE_MARK) && !key.equals(NAME);

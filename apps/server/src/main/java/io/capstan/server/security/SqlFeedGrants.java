@@ -1,0 +1,170 @@
+package io.capstan.server.security;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.table.transaction.StoredCatalog;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a user follow the feed of a SQL table with the grant that `SELECT` needs. A poll names only
+/// stored keys, so the node keeps a recent copy of which table has which storage, for the databases
+/// that are followed. The catalog's own entries are open to whoever may read something in the
+/// database, as `pg_catalog` is.
+public final class SqlFeedGrants {
+    /// A copy is read again after the first time, and not used after the second.
+    private static final long REFRESH_NANOS = 1_000_000_000L;
+
+    private static final long MAX_AGE_NANOS = 5 * REFRESH_NANOS;
+
+    /// Stands for all keys of a directory table's keyspace, which it has for itself.
+    private static final int WHOLE_KEYSPACE = 0;
+
+    private record Storage(String keyspace, int id) {}
+
+    /// Storage that was given up stays for a minute, so that its feed can reach its end.
+    private record Owner(String grantName, long seenNanos) {}
+
+    private record Copy(Map<Storage, Owner> owners, long readNanos) {}
+
+    private final Map<String, Copy> copies = new ConcurrentHashMap<>();
+    private final Set<String> reading = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable CapstanClient client;
+
+    /// Until this is called, only `read` on `*` allows such feeds.
+    public void readCatalogsWith(CapstanClient own) {
+        client = own;
+    }
+
+    /// Whether the poll is of one SQL table's storage or of a catalog, so that [#refusal] decides.
+    boolean decides(String keyspace, KeyRange keys) {
+        return client != null
+                && KeyspaceNames.databaseOf(keyspace).isPresent()
+                && (isCatalog(keyspace, keys) || storageOf(keyspace, keys).isPresent());
+    }
+
+    Optional<Outcome.Refused> refusal(
+            String user, Permissions permissions, String keyspace, KeyRange keys) {
+        String database = KeyspaceNames.databaseOf(keyspace).orElseThrow();
+        if (!readsSomethingIn(database, permissions))
+            return denied(
+                    "user "
+                            + user
+                            + " may read no table of database "
+                            + database
+                            + "; an administrator can run: capstan grant read --table '"
+                            + database
+                            + "/SCHEMA/TABLE' --to "
+                            + user);
+        if (isCatalog(keyspace, keys)) return Optional.empty();
+        Owner owner = ownersIn(database).get(storageOf(keyspace, keys).orElseThrow());
+        if (owner == null)
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.NOT_READY,
+                            "this node does not know which SQL table has these rows; retry"));
+        Grant needed = Grant.on(Privilege.READ, owner.grantName());
+        return permissions.include(needed)
+                ? Optional.empty()
+                : denied(Permissions.denial(user, needed));
+    }
+
+    private static Optional<Outcome.Refused> denied(String why) {
+        return Optional.of(new Outcome.Refused(ErrorCode.PERMISSION_DENIED, why));
+    }
+
+    private static boolean readsSomethingIn(String database, Permissions permissions) {
+        return permissions.grants().stream()
+                .anyMatch(grant ->
+                        grant.tables().startsWith(Grant.sqlName(database) + "/")
+                                && grant.includes(Grant.on(Privilege.READ, grant.tables())));
+    }
+
+    private static boolean isCatalog(String keyspace, KeyRange keys) {
+        return KeyspaceNames.suffix(keyspace).isEmpty()
+                && isPrefix(keys, StorageKeys.CATALOG_ENTRIES);
+    }
+
+    private static Optional<Storage> storageOf(String keyspace, KeyRange keys) {
+        if (KeyspaceNames.isDirectory(keyspace))
+            return Optional.of(new Storage(keyspace, WHOLE_KEYSPACE));
+        boolean isOfOneId =
+                keys.from().length() == StorageKeys.PREFIX_BYTES
+                        && isPrefix(keys, keys.from())
+                        && keys.from().intAt(0) > 0;
+        return isOfOneId
+                ? Optional.of(new Storage(keyspace, keys.from().intAt(0)))
+                : Optional.empty();
+    }
+
+    private static boolean isPrefix(KeyRange keys, Bytes prefix) {
+        return keys.from().equals(prefix) && keys.until().equals(prefix.prefixEnd());
+    }
+
+    /// It runs on the node's loop, so it never waits for the catalog.
+    private Map<Storage, Owner> ownersIn(String database) {
+        Copy copy = copies.get(database);
+        long age = copy == null ? Long.MAX_VALUE : System.nanoTime() - copy.readNanos();
+        if (age > REFRESH_NANOS && reading.add(database))
+            Thread.ofVirtual().name("sql-feed-grants").start(() -> read(database));
+        return copy == null || age > MAX_AGE_NANOS ? Map.of() : copy.owners();
+    }
+
+    private void read(String database) {
+        long now = System.nanoTime();
+        try {
+            String main = KeyspaceNames.ofDatabase(database);
+            Map<Bytes, Bytes> rows = new TreeMap<>();
+            Objects.requireNonNull(client)
+                    .table(main)
+                    .scan(
+                            StorageKeys.CATALOG_ENTRIES,
+                            StorageKeys.CATALOG_ENTRIES.prefixEnd(),
+                            ReadOptions.at(Consistency.LINEARIZABLE),
+                            row -> rows.put(row.key(), row.value()));
+            copies.put(database, updated(database, StoredCatalog.ofEntries(main, rows), now));
+        } catch (CapstanException unavailable) {
+            // The old copy runs out, and the next poll tries again.
+        } finally {
+            copies.values().removeIf(copy -> now - copy.readNanos() > 60 * REFRESH_NANOS);
+            reading.remove(database);
+        }
+    }
+
+    private Copy updated(String database, SqlCatalog catalog, long now) {
+        Map<Storage, Owner> owners =
+                new HashMap<>(copies.getOrDefault(database, new Copy(Map.of(), now)).owners());
+        owners.values().removeIf(owner -> now - owner.seenNanos() > 60 * REFRESH_NANOS);
+        for (TableDefinition table : catalog.tables()) {
+            String keyspace = table.storage().keyspace().name();
+            String name =
+                    Grant.sqlName(database, catalog.schema(table.schemaOid()).name(), table.name());
+            owners.put(
+                    new Storage(
+                            keyspace,
+                            KeyspaceNames.isDirectory(keyspace)
+                                    ? WHOLE_KEYSPACE
+                                    : table.storage().id()),
+                    new Owner(name, now));
+        }
+        return new Copy(owners, now);
+    }
+}

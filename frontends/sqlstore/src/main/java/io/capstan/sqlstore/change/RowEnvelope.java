@@ -1,0 +1,94 @@
+package io.capstan.sqlstore.change;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.FeedChange;
+import io.capstan.core.request.Row;
+import io.capstan.sql.function.json.JsonConstruction;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.RowFormat;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.PartitionedKeys;
+import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.table.transaction.VersionCopy;
+import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.json.JsonText;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the changes of a table with one definition in Debezium's envelope. Values are as
+/// `to_json` writes them in UTC, so numbers keep all their digits.
+final class RowEnvelope {
+    private final TableDefinition table;
+    private final RowFormat format;
+    private final Bytes prefix;
+    private final String source;
+    private final BitSet allColumns = new BitSet();
+
+    RowEnvelope(String database, SqlCatalog catalog, TableDefinition table) {
+        this.table = table;
+        String schema = catalog.schema(table.schemaOid()).name();
+        format = new StoredTable(schema, table).format();
+        prefix = StorageKeys.prefix(table.storage().id());
+        allColumns.set(0, table.columns().size());
+        source =
+                "\"connector\":\"capstan\",\"db\":"
+                        + JsonText.quote(database)
+                        + ",\"schema\":"
+                        + JsonText.quote(schema)
+                        + ",\"table\":"
+                        + JsonText.quote(table.name());
+    }
+
+    /// Empty if the change is of no row of the table: of an index entry among its partitions, of a
+    /// copy of a version row, or of a row that one transaction has inserted and deleted.
+    Optional<String> of(FeedChange change, long nowMillis) {
+        Bytes key = PartitionedKeys.original(change.key());
+        Optional<Row> before = change.previous().filter(RowEnvelope::isRow);
+        Optional<Row> after = change.row().filter(RowEnvelope::isRow);
+        if (!key.startsWith(prefix) || (before.isEmpty() && after.isEmpty()))
+            return Optional.empty();
+        String op =
+                change.isFromScan() ? "r" : before.isEmpty() ? "c" : after.isEmpty() ? "d" : "u";
+        return Optional.of(
+                "{\"before\":"
+                        + json(key, before)
+                        + ",\"after\":"
+                        + json(key, after)
+                        + ",\"source\":{"
+                        + source
+                        + ",\"snapshot\":\""
+                        + change.isFromScan()
+                        + "\",\"ts_ms\":"
+                        + change.time().millis()
+                        + ",\"time\":\""
+                        + change.time().value()
+                        + "\"},\"op\":\""
+                        + op
+                        + "\",\"ts_ms\":"
+                        + nowMillis
+                        + "}");
+    }
+
+    private static boolean isRow(Row stored) {
+        return !VersionCopy.isCopy(stored.key(), stored.value());
+    }
+
+    private String json(Bytes key, Optional<Row> row) {
+        if (row.isEmpty()) return "null";
+        @Nullable Object[] values = format.decode(key, row.get().value(), allColumns);
+        StringJoiner object = new StringJoiner(",", "{", "}");
+        for (int i = 0; i < table.columns().size(); i++) {
+            TableColumn column = table.columns().get(i);
+            object.add(
+                    JsonText.quote(column.name())
+                            + ":"
+                            + JsonConstruction.toJson(column.type(), values[i], TypeContext.UTC));
+        }
+        // A `json` value keeps its line breaks, which can only be between its tokens.
+        return object.toString().replace('\n', ' ').replace('\r', ' ');
+    }
+}
