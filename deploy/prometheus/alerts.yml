@@ -285,6 +285,16 @@ groups:
           summary: The {{ $labels.port }} port of {{ $labels.instance }} has reached its limit of connections.
           description: Make the clients' pools smaller. For SQL, pg_stat_activity lists the sessions, and sql.max_connections is the limit.
 
+  - name: capstan-sagas
+    rules:
+      - alert: CapstanSagaNeedsDecision
+        expr: capstan_saga_needing_decision > 0 or increase(capstan_saga_ended_total{state="paused"}[1h]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A saga on {{ $labels.instance }} can neither finish nor be compensated.
+          description: Find it with `capstan saga list --unfinished`, remove the cause, and run `capstan saga resume`.
+
   - name: capstan-memory
     rules:
       - alert: CapstanSqlMemoryHigh

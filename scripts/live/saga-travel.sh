@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The travel saga of the manual, against three services that fail, hang and answer twice. The node that runs it is
-# killed at each step in turn, and at each compensation. Then the services' books must show that every step took
-# effect once or was compensated. Before that, malformed files must be refused with their line.
+# The travel saga of the manual, against three services that fail, hang and answer twice. The node that runs it and
+# its client are killed at each step in turn, and at each compensation. Then the services' books must show that every
+# step took effect once or was compensated. Before that, malformed files must be refused with their line.
 #   scripts/live/saga-travel.sh [STEP:action|STEP:compensation]...
 # A service that hangs keeps an HTTP step open for the kill, and a lock does that for a step in the database.
 # The last line is `N passed, N failed`.
@@ -11,7 +11,7 @@ command -v python3 >/dev/null || skip "this test needs python3"
 [ $# -gt 0 ] || set -- {trip,flight,hotel,payment,confirm,miles}:action {hotel,flight,trip}:compensation
 
 await_line() { # FILE PATTERN [COUNT]
-    local until=$((SECONDS + 120))
+    local until=$((SECONDS + 60))
     until [ "$(grep -cE "$2" "$work/$1")" -ge "${3:-1}" ]; do
         [ "$SECONDS" -lt "$until" ] || fail "$1 has no line '$2': $(tail -n 30 "$work/$1")"
         sleep 0.05
@@ -30,9 +30,9 @@ must_refuse() { # CHANGE LINE_PATTERN WORDS
 # Two sessions at n1, which is never killed, hold the locks.
 hold_locks() {
     holds=$((${holds:-0} + 1))
-    printf '%s\n' 'BEGIN;' 'LOCK TABLE trips IN EXCLUSIVE MODE;' >&3
+    printf '%s\n' 'BEGIN;' 'LOCK TABLE trips IN EXCLUSIVE MODE;' "SELECT 'held';" >&3
     printf '%s\n' 'table miles' "lock $saga" 'get held' >&4
-    await_line sql.out '^LOCK TABLE' "$holds"
+    await_line sql.out '^held' "$holds"
     await_line txn.out '^held' "$holds"
 }
 
@@ -40,7 +40,7 @@ release_sql_lock() { echo 'ROLLBACK;' >&3; }
 release_key_lock() { echo rollback >&4; }
 
 run_and_kill() { # STEP PHASE
-    local step=$1 phase=$2 price=400 expected=0 status=0 event=started request=bookings follower node
+    local step=$1 phase=$2 price=400 expected=0 status=0 event=started request=bookings client node
     saga=$step-$phase
     [ "$phase" = action ] || price=2000 expected=3 event='compensation started' request=cancellations
     echo "$saga $step $phase" >>"$work/rounds"
@@ -49,9 +49,10 @@ run_and_kill() { # STEP PHASE
     : >"$work/$saga.out"
     "$capstan" saga run "$work/travel.yaml" --id "$saga" --deadline 60 --direct off \
         --input "traveller=$saga" --input city=Lisbon --input "price=$price" \
-        --server "127.0.0.1:${native[$victim]},127.0.0.1:${native[1]}" >"$work/$saga.out" 2>&1 &
-    follower=$!
-    background+=" $follower"
+        --server "127.0.0.1:${native[$victim]}" >"$work/$saga.out" 2>&1 &
+    client=$!
+    background+=" $client"
+    disown
     case $saga in
         confirm-action | miles-action | trip-compensation)
             await_line "$saga.out" ' payment +started'
@@ -63,20 +64,20 @@ run_and_kill() { # STEP PHASE
     await_line "$saga.out" " $step +$event"
     node=$(awk '$2 == "s" { node = substr($3, 2) } END { print node }' "$work/$saga.out")
     [ "$node" != 1 ] || fail "n1 runs $saga, and must hold the locks"
+    kill -9 "$client"
     kill_node "$node"
     case $step in
         trip | confirm) release_sql_lock && release_key_lock ;;
         miles) release_key_lock ;;
     esac
-    wait "$follower" || status=$?
-    [ "$status" -eq "$expected" ] || fail "$saga ended with $status: $(cat "$work/$saga.out")"
-    said "killed n$node; $(tail -n 1 "$work/$saga.out")"
-    launch_node "$node"
-    on 1 saga show "$saga" --json --deadline 60 >"$work/$saga.json"
-    await_node "$node"
+    on 1 saga show "$saga" --wait --json --deadline 60 >"$work/$saga.json" || status=$?
+    [ "$status" -eq "$expected" ] || fail "$saga ended with $status: $(cat "$work/$saga.json")"
+    said "killed n$node and the client in the $phase of $step; the saga has ended"
+    start_node "$node"
     await_readiness
 }
 
+touch "$work"/{services,sql,txn}.out
 port=$(adjacent_ports=1 free_port)
 "$root/docs/examples/travel-services.py" --port "$port" --faults >"$work/services.out" 2>&1 &
 background+=" $!"
@@ -87,8 +88,7 @@ sed "s/:7601/:$port/; s/:7602/:$((port + 1))/; s/:7603/:$((port + 2))/" "$root/d
 begin_cluster --saga-hosts "127.0.0.1:$port,127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2))"
 on 1 table create miles --shards 1 --deadline 60 >/dev/null
 mkfifo "$work/sql.in" "$work/txn.in"
-touch "$work/sql.out" "$work/txn.out"
-"$capstan" sql "$(sql_url 1)" <"$work/sql.in" >"$work/sql.out" 2>&1 &
+"$capstan" sql "$(sql_url 1)" --csv <"$work/sql.in" >"$work/sql.out" 2>&1 &
 background+=" $!"
 disown
 "$capstan" kv txn --deadline 60 --server "127.0.0.1:${native[1]}" <"$work/txn.in" >"$work/txn.out" 2>&1 &
@@ -96,7 +96,8 @@ background+=" $!"
 disown
 exec 3>"$work/sql.in" 4>"$work/txn.in"
 echo 'CREATE TABLE trips (id text PRIMARY KEY, traveller text, state text, flight text, hotel text);' >&3
-await_line sql.out '^CREATE TABLE'
+echo "SELECT 'created';" >&3
+await_line sql.out '^created'
 
 # All mistakes come after the first step, which must not run.
 must_refuse 's/expect_rows/expect_row/' expect_row "did you mean 'expect_rows'"

@@ -151,6 +151,8 @@ final class SagaRunCommand implements Callable<Integer> {
         String chosen = id == null ? sagas.newId(file.definition()) : id;
         SagaStatus started;
         try {
+            // The refusal of a start that was sent twice would only be an unknown outcome.
+            sagas.check(chosen, file.definition(), input.fields());
             started = sagas.start(chosen, file.definition(), input.fields());
         } catch (CapstanException failure) {
             if (failure.isUnknown()) return unknownStart(chosen, failure);

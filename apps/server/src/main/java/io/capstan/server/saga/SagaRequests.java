@@ -13,6 +13,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.saga.engine.SagaEngine;
 import io.capstan.saga.store.SagaPage;
 import io.capstan.server.security.AuditLog;
@@ -34,8 +35,14 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
             return new Outcome.Refused(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
         }
         Outcome outcome = outcome(caller, call);
-        change(call).ifPresent(what -> audit(caller, what, outcome));
-        return outcome;
+        if (!call.onlyReads() || outcome instanceof Outcome.Refused)
+            change(call).ifPresent(what -> audit(caller, what, outcome));
+        boolean isFinalRefusal =
+                outcome instanceof Outcome.Refused refused
+                        && refused.code().retry() != ErrorCode.Retry.SAFE;
+        if (!isFinalRefusal || !call.onlyReads()) return outcome;
+        Row refusal = new Row(Bytes.EMPTY, OutcomeCodec.INSTANCE.encode(outcome), HybridTime.ZERO);
+        return rows(List.of(refusal), Bytes.EMPTY);
     }
 
     private Outcome outcome(Caller caller, SagaCall call) {
@@ -56,6 +63,10 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
         String user = caller.user();
         return switch (call) {
             case SagaCall.Start it -> done(engine.run(user, it.id(), it.definition(), it.input()));
+            case SagaCall.Check(SagaCall.Start it) -> {
+                engine.check(user, it.id(), it.definition(), it.input());
+                yield rows(List.of(), Bytes.EMPTY);
+            }
             case SagaCall.Find(String id) -> done(visible(caller, id));
             case SagaCall.Resume(String id, boolean skip) ->
                     done(engine.resume(visible(caller, id).id(), user, skip));
@@ -94,6 +105,10 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
                                         SagaCodecs.STATUS.encode(saga),
                                         HybridTime.ZERO))
                         .toList();
+        return rows(rows, continuation);
+    }
+
+    private static Outcome rows(List<Row> rows, Bytes continuation) {
         return new Outcome.Done(
                 new Result.Rows(rows, continuation),
                 ShardId.SYSTEM,
@@ -101,7 +116,7 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
                 HybridTime.ZERO);
     }
 
-    /// Empty for a request that only reads. Inputs are left out, like all values.
+    /// What the request changes, or asks whether it may. Inputs are left out, like all values.
     private static Optional<String> change(SagaCall call) {
         return switch (call) {
             case SagaCall.Start start ->
@@ -110,6 +125,7 @@ record SagaRequests(SagaEngine engine, SagaAccess access) {
                     Optional.of("resume saga " + id + (skip ? " with a skip" : ""));
             case SagaCall.Compensate(String id, boolean force) ->
                     Optional.of("compensate saga " + id + (force ? " by force" : ""));
+            case SagaCall.Check(SagaCall.Start start) -> change(start);
             case SagaCall.Find _, SagaCall.ListPage _ -> Optional.empty();
         };
     }

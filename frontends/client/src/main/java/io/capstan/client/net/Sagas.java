@@ -11,6 +11,8 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.wire.OutcomeCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,6 +55,12 @@ public final class Sagas {
     /// @param input values that [SagaValue#of] converts
     public SagaStatus start(String id, SagaDefinition definition, Map<String, ?> input) {
         return one(new SagaCall.Start(id, definition, SagaValue.fields(input)));
+    }
+
+    /// Throws what [#start] would about the steps and the input, such as an unknown table or a host
+    /// that is not allowed. It starts nothing.
+    public void check(String id, SagaDefinition definition, Map<String, ?> input) {
+        call(new SagaCall.Check(new SagaCall.Start(id, definition, SagaValue.fields(input))));
     }
 
     /// Waits until the saga has ended or [needs a decision][SagaStatus#needsDecision], but not
@@ -166,9 +174,11 @@ public final class Sagas {
                             + " bytes, which is too much; keep large values in a table");
         if (!isSupported) new FeatureCheck(client, Feature.SAGAS).require("a saga");
         isSupported = true;
-        return (Result.Rows)
-                new ClusterAdministration(client)
-                        .run(new AdminOperation.SagaRequest(body))
-                        .result();
+        var request = new AdminOperation.SagaRequest(body);
+        var answer = (Result.Rows) new ClusterAdministration(client).run(request).result();
+        for (Row row : answer.rows())
+            if (row.key().isEmpty())
+                throw CapstanException.of(OutcomeCodec.INSTANCE.decode(row.value()));
+        return answer;
     }
 }

@@ -61,6 +61,14 @@ public final class SagaEngine implements AutoCloseable {
         return saga.record().status();
     }
 
+    /// Throws what [#run] would about the definition and its input, and changes nothing. A saga
+    /// that exists is not checked again.
+    public void check(String owner, String id, SagaDefinition definition, SagaValue.Fields input) {
+        var plan = new SagaPlan(id, 0, owner, definition, input);
+        requireValid(plan);
+        if (find(id).isEmpty()) runner.steps().check(plan);
+    }
+
     private static void requireValid(SagaPlan plan) {
         if (!ID.matcher(plan.id()).matches())
             throw invalid("an id has 1 to 128 letters, digits and the characters . _ : -");
