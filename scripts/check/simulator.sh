@@ -30,6 +30,8 @@ directory     1   50 raft --ops 400 --reshard --policy partitioning=directory --
 feeds         2  300 raft --ops 300 --reshard --workload feeds
 feeds         2   30 paxos --ops 300 --reshard --workload feeds
 feeds         2   30 primary_backup --ops 300 --reshard --workload feeds --policy ack=sync
+feeds         1   30 quorum --ops 200 --workload leaderless-feed
+copy          2   25 raft --ops 150 --workload copy
 regions       3   30 raft --ops 300 --workload regions
 memory        3   30 raft --ops 300 --workload memory
 near-cache    3   30 raft --ops 300 --workload near-cache
@@ -80,6 +82,7 @@ alter         /node/control/ /core/policy/
 reshard       /node/control/split/ /storage/shard/ /node/router/ /transaction/coordinator/
 directory     /node/control/directory/ /core/directory/
 feeds         /feed/ /storage/shard/
+copy          /copy/ /node/router/ /node/replica/ /node/feed/
 regions       /core/locality/ /replication/quorum/ /node/router/
 memory        /replication/raft/ /replication/log/ /node/replica/ /storage/shard/Memory /storage/shard/HeapStore /sim/cache/
 near-cache    /client/cache/ /feed/ /sim/cache/

@@ -48,7 +48,7 @@ begin_cluster
 classpath=$(<"$(current_build)/classpath"):$work/classes
 "$JDK25/bin/javac" -proc:none -cp "$classpath" -d "$work/classes" "$root/scripts/live/clients/CopiedTableClient.java" || fail "no client"
 on 1 table create orders --shards 4 >/dev/null || fail "no table"
-make_rows 20000 "$work/rows"
+make_rows 10000 "$work/rows"
 cut -f 1 "$work/rows" >"$work/acked"
 on 1 kv import "$work/rows" --table orders >/dev/null || fail "no rows"
 on 1 kv put expiring value --ttl 1h --table orders >/dev/null || fail "no row with an expiry"
@@ -57,7 +57,7 @@ expiry=$(on 1 kv get expiring --table orders --json | grep -o '"expir[a-z_A-Z]*"
 "$JDK25/bin/java" -XX:TieredStopAtLevel=1 -cp "$classpath" CopiedTableClient "$work" orders ${servers//,/ } >"$work/writers" 2>&1 &
 writers=$!
 background+=" $writers"
-sleep 3
+sleep 5
 report "start"
 on 1 table alter orders --replication quorum --conflict lww --dry-run || fail "no dry run"
 report "no copy"

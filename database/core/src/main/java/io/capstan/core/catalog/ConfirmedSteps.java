@@ -7,8 +7,8 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 
-/// The value of a row `confirmed/<node>`: the steps of running policy changes, and the fences of
-/// copies, that the node has completed. Each is a table's id and a number in eight bytes each.
+/// The value of a row `confirmed/<node>`: the steps of running policy changes, and those of copies,
+/// that the node has completed. Each is a table's id and a number in eight bytes each.
 public record ConfirmedSteps(Bytes value) {
 
     private static final int STEP_BYTES = 2 * Long.BYTES;
@@ -22,8 +22,8 @@ public record ConfirmedSteps(Bytes value) {
         }
 
         /// Its number is negative, unlike that of any policy change.
-        public static Step of(TableCopy fence) {
-            return new Step(fence.source().id(), -fence.step());
+        public static Step of(TableCopy copy) {
+            return new Step(copy.source().id(), -copy.step());
         }
     }
 

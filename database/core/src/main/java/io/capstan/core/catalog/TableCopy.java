@@ -2,6 +2,7 @@ package io.capstan.core.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -59,6 +60,11 @@ public record TableCopy(
 
     public boolean isRunning() {
         return stage == Stage.COPYING || stage == Stage.FENCED;
+    }
+
+    /// Whether the nodes stop removing the source's deletions, and confirm that before it is read.
+    public boolean keepsDeletions() {
+        return isRunning() && !source.policy().has(Trait.ONE_ORDER);
     }
 
     public TableCopy at(Stage next) {

@@ -61,6 +61,17 @@ public final class FeedCursor {
         return table.policy().partitioning() == Partitioning.RANGE ? keys : KeyRange.ALL;
     }
 
+    /// The cursor in which every span of a leaderless table has this position.
+    @Internal
+    public FeedCursor withPosition(Bytes position) {
+        return movedTo(
+                startTime,
+                spans.stream()
+                        .map(span ->
+                                new FeedSpan(span.range(), span.time(), span.needsScan(), position))
+                        .toList());
+    }
+
     FeedCursor movedTo(HybridTime start, List<FeedSpan> reached) {
         return new FeedCursor(cluster, table, keys, start, FeedSpans.joined(reached));
     }

@@ -41,11 +41,6 @@ public final class AlterRules {
 
     private AlterRules() {}
 
-    /// Whether one of the options that all tables have is fixed.
-    public static boolean isFixed(String option) {
-        return FIXED.stream().anyMatch(fixed -> fixed.option().equals(option));
-    }
-
     static boolean changesFixedOption(
             ProtocolRegistry protocols, TablePolicy from, Map<String, String> changes) {
         List<Fixed> fixed =

@@ -149,7 +149,10 @@ final class CatalogSync implements HostPart {
             runningSteps =
                     steps(
                             catalog.runningPolicyChanges().stream(),
-                            catalog.copies().fenced().stream());
+                            catalog.copies().running().stream()
+                                    .filter(copy ->
+                                            copy.stage() == TableCopy.Stage.FENCED
+                                                    || copy.keepsDeletions()));
             // Writers wait until the fence is on disk.
             if (fences.follow(now)) saveAtNanos = nowNanos;
             if (runningSteps.isEmpty()) actors.catalogPublisher.completed(List.of());
@@ -175,16 +178,19 @@ final class CatalogSync implements HostPart {
         List<ConfirmedSteps.Step> completed =
                 steps(
                         catalog.runningPolicyChanges().stream().filter(policies::hasCompleted),
-                        fences.drained(now, requests).stream());
+                        Stream.concat(
+                                fences.drained(now, requests).stream(),
+                                catalog.copies().running().stream()
+                                        .filter(copy -> copy.stage() == TableCopy.Stage.COPYING)));
         events.publishCatalog(
                 actors.catalogPublisher.completed(
                         completed.stream().filter(durableSteps::contains).toList()));
     }
 
     private static List<ConfirmedSteps.Step> steps(
-            Stream<PolicyChange> changes, Stream<TableCopy> fenced) {
+            Stream<PolicyChange> changes, Stream<TableCopy> copies) {
         return Stream.concat(
-                        changes.map(ConfirmedSteps.Step::of), fenced.map(ConfirmedSteps.Step::of))
+                        changes.map(ConfirmedSteps.Step::of), copies.map(ConfirmedSteps.Step::of))
                 .toList();
     }
 

@@ -30,6 +30,11 @@ public record MergedPosition(
         }
     }
 
+    /// The encoded position for a first scan, if no replica removes deletions while it is read.
+    public static Bytes startWhileDeletionsStay() {
+        return of(new DotSet(), HybridTime.MAX).encode();
+    }
+
     static MergedPosition of(DotSet delivered, HybridTime completeUntil) {
         return new MergedPosition(delivered, new DotSet(), completeUntil, Optional.empty());
     }

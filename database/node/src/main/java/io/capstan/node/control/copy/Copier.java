@@ -54,17 +54,19 @@ final class Copier {
         owner = calls.uniqueNumber();
         writes = new TargetWrites(catalog, calls, copy.target());
         Checkpoint stored = Checkpoint.of(job);
-        written =
-                stored.cursor().isEmpty()
-                        ? FeedCursor.atStart(
-                                ClusterId.UNKNOWN,
-                                copy.source(),
-                                FeedOptions.DEFAULT.withFirstScan().withStartTime(job.started()))
-                        : FeedCursor.decode(stored.cursor());
+        written = stored.cursor().isEmpty() ? start(copy, job) : FeedCursor.decode(stored.cursor());
         follower = followerFrom(written);
         setbacks = stored.setbacks();
         setbacksOfWritten = setbacks;
         rows = stored.rows();
+    }
+
+    private static FeedCursor start(TableCopy copy, Job job) {
+        FeedOptions options = FeedOptions.DEFAULT.withFirstScan().withStartTime(job.started());
+        FeedCursor start = FeedCursor.atStart(ClusterId.UNKNOWN, copy.source(), options);
+        return copy.keepsDeletions()
+                ? start.withPosition(MergedPosition.startWhileDeletionsStay())
+                : start;
     }
 
     private FeedFollower followerFrom(FeedCursor cursor) {

@@ -124,6 +124,9 @@ public final class CopyJob implements JobKind {
     private JobStep takeOver(Job job, TableCopy copy, HybridTime now) {
         if (copy.stage() == Stage.FENCED) return store(job, copy.at(Stage.COPYING));
         if (!now.isAfter(Checkpoint.of(job).leaseEnd())) return new JobStep.Wait(job.detail());
+        String missing = unconfirmed(copy);
+        if (job.data().isEmpty() && copy.keepsDeletions() && !missing.isEmpty())
+            return new JobStep.Wait("waits for " + missing + " to keep the table's deletions");
         Run run = new Run(new Copier(catalog, calls, copy, job));
         runs.put(job.id(), run);
         return JobStep.save(withCheckpoint(job, run, now));
@@ -177,8 +180,7 @@ public final class CopyJob implements JobKind {
                 || !run.fencedShards.equals(
                         List.copyOf(catalog.shardsOf(copy.source().id()).values())))
             return lift(job, copy, run, context, "a change of the shards");
-        String missing =
-                names(node -> !catalog.confirmedBy(node).contains(ConfirmedSteps.Step.of(copy)));
+        String missing = unconfirmed(copy);
         if (!missing.isEmpty())
             return millis < MAX_CONFIRMATION_MILLIS
                     ? new JobStep.Wait(job.detail())
@@ -223,6 +225,10 @@ public final class CopyJob implements JobKind {
                 next,
                 List.of(SystemTableRequests.unchanged(catalog, copy.key())),
                 List.of(copy.put()));
+    }
+
+    private String unconfirmed(TableCopy copy) {
+        return names(node -> !catalog.confirmedBy(node).contains(ConfirmedSteps.Step.of(copy)));
     }
 
     private String names(Predicate<NodeId> which) {

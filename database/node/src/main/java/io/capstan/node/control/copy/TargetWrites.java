@@ -26,6 +26,7 @@ final class TargetWrites {
     /// The most requests in flight. A table with `conditional=on` takes one row in each.
     private static final int MAX_REQUESTS = 16;
 
+    private static final int SUCCESSES_PER_REQUEST = 200;
     private static final int MAX_REGISTER_REQUESTS = 64;
 
     /// Small requests let the table's other writers, and those of its nodes, take turns with them.
@@ -45,6 +46,11 @@ final class TargetWrites {
     private final TreeMap<Bytes, Mutation> unsent = new TreeMap<>();
 
     private int inFlight;
+
+    /// Falls with each refusal, since a replica takes only so many, and rises again slowly.
+    private int registerRequests = MAX_REGISTER_REQUESTS;
+
+    private long successes;
     private HybridTime pausedUntil = HybridTime.ZERO;
     private String obstacle = "";
 
@@ -90,7 +96,7 @@ final class TargetWrites {
         HybridTime expiry = HybridTime.min(now.plusMillis(TIMEOUT_MILLIS), leaseEnd);
         boolean isOfRegisters =
                 target.policy().quorum().filter(QuorumPolicy::conditional).isPresent();
-        int most = yields ? 1 : isOfRegisters ? MAX_REGISTER_REQUESTS : MAX_REQUESTS;
+        int most = yields ? 1 : isOfRegisters ? registerRequests : MAX_REQUESTS;
         while (inFlight < most && !unsent.isEmpty()) {
             ShardDescriptor shard = catalog.shardAt(target.id(), unsent.firstKey()).orElse(null);
             if (shard == null) return;
@@ -124,7 +130,13 @@ final class TargetWrites {
 
     private void answered(List<Mutation> rows, HybridTime expiry, Outcome outcome) {
         inFlight--;
-        if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Written) return;
+        if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Written) {
+            if (++successes % SUCCESSES_PER_REQUEST == 0)
+                registerRequests = Math.min(registerRequests + 1, MAX_REGISTER_REQUESTS);
+            return;
+        }
+        if (outcome instanceof Outcome.Refused)
+            registerRequests = Math.max(1, registerRequests - 1);
         obstacle =
                 outcome instanceof Outcome.Refused refused
                         ? refused.message()
