@@ -33,6 +33,8 @@ feeds         2   30 primary_backup --ops 300 --reshard --workload feeds --polic
 feeds         1   30 quorum --ops 200 --workload leaderless-feed
 copy          2   25 raft --ops 150 --workload copy
 regions       3   30 raft --ops 300 --workload regions
+overload      2  300 raft --ops 200 --workload overload
+overload      2   20 paxos --ops 200 --workload overload
 memory        3   30 raft --ops 300 --workload memory
 near-cache    3   30 raft --ops 300 --workload near-cache
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
@@ -84,6 +86,7 @@ directory     /node/control/directory/ /core/directory/
 feeds         /feed/ /storage/shard/
 copy          /copy/ /node/router/ /node/replica/ /node/feed/
 regions       /core/locality/ /replication/quorum/ /node/router/
+overload      /overload/ /node/router/
 memory        /replication/raft/ /replication/log/ /node/replica/ /storage/shard/Memory /storage/shard/HeapStore /sim/cache/
 near-cache    /client/cache/ /feed/ /sim/cache/
 corners       /replication/quorum/ /core/quorum/

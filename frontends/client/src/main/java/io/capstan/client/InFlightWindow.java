@@ -70,6 +70,11 @@ final class InFlightWindow {
         return Optional.of(new Outcome.Refused(ErrorCode.OVERLOADED, message));
     }
 
+    /// How many wait for room in the window.
+    int waiting() {
+        return waiting.size();
+    }
+
     /// The request waits behind all others.
     void enqueue(PendingRequest pending) {
         queueOf(pending).addLast(pending);

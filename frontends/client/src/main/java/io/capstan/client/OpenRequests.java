@@ -52,6 +52,7 @@ final class OpenRequests {
 
     final ReplacedTables replaced = new ReplacedTables();
 
+    private final Backlog backlog = new Backlog();
     private final WriteOrder order = new WriteOrder();
     private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
     private final List<RequestResult> results = new ArrayList<>();
@@ -71,7 +72,9 @@ final class OpenRequests {
             long now) {
         long ticket = ++lastTicket;
         Optional<Outcome.Refused> objection =
-                SessionRequestCheck.validate(request).or(() -> window.overload(order.blocked()));
+                SessionRequestCheck.validate(request)
+                        .or(() -> window.overload(order.blocked()))
+                        .or(() -> backlog.refusal(request, requester, window.waiting(), now));
         if (objection.isPresent()) {
             Consistency level =
                     request.levels().isEmpty() ? Consistency.EVENTUAL : request.levels().getFirst();
@@ -120,8 +123,12 @@ final class OpenRequests {
         order.release(window.lowestAwaited(), now).forEach(window::enqueue);
         Optional<PendingRequest> next = window.next(session.token());
         while (next.isPresent()) {
-            schedule.splitDeadline(next.get(), now);
-            attempt.accept(next.get());
+            if (backlog.sends(next.get(), window.waiting(), now)) {
+                schedule.splitDeadline(next.get(), now);
+                attempt.accept(next.get());
+            } else {
+                finish(next.get(), Backlog.REFUSAL, NodeId.NONE, now);
+            }
             next = window.next(session.token());
         }
     }
@@ -246,6 +253,7 @@ final class OpenRequests {
     /// `contact`: the node that sent the answer.
     void finish(PendingRequest pending, Outcome outcome, NodeId contact, long now) {
         if (outcome instanceof Outcome.Done) budget.succeeded();
+        if (pending.number == 0) backlog.expired(now);
         schedule.cancel(pending);
         unfinished.remove(pending.ticket);
         if (pending.rowsToWaitFor == 0) window.remove(pending);

@@ -8,6 +8,7 @@ import io.capstan.sim.cache.NearCachePlan;
 import io.capstan.sim.copy.CopyPlan;
 import io.capstan.sim.copy.LeaderlessFeedPlan;
 import io.capstan.sim.feed.FeedPlan;
+import io.capstan.sim.overload.OverloadPlan;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.HealingPlan;
 import io.capstan.sim.simulation.NodesPlan;
@@ -53,6 +54,7 @@ public record SqlPlan(
         if (workload.equals(NearCachePlan.NAME)) return overrides.withWorkload(new NearCachePlan());
         if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
         if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
+        if (workload.equals(OverloadPlan.NAME)) return overrides.withWorkload(new OverloadPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME) && !workload.equals(THREE_PHASE_NAME))
             return overrides.withTransactions(workload, level);

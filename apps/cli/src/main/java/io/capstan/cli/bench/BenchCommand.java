@@ -22,11 +22,12 @@ public final class BenchCommand implements Runnable {
     public static CommandLine with(Terminal terminal) {
         return new CommandLine(new BenchCommand())
                 .addSubcommand(new BenchSimCommand(terminal))
-                .addSubcommand(new BenchKvCommand(terminal));
+                .addSubcommand(new BenchKvCommand(terminal))
+                .addSubcommand(new BenchRateCommand(terminal));
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "name what to measure: sim or kv");
+        throw new ParameterException(spec.commandLine(), "name what to measure: sim, kv or rate");
     }
 }

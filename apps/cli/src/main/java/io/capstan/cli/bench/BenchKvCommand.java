@@ -127,6 +127,12 @@ final class BenchKvCommand implements Callable<Integer> {
     private int keys = 100_000;
 
     @Option(
+            names = "--rows",
+            paramLabel = "N",
+            description = "Keys that each put writes (default: ${DEFAULT-VALUE}).")
+    private int rows = 1;
+
+    @Option(
             names = "--seed",
             paramLabel = "N",
             description = "Seed for keys and values (default: ${DEFAULT-VALUE}).")
@@ -194,6 +200,7 @@ final class BenchKvCommand implements Callable<Integer> {
                         "--in-flight takes 1 to " + most + " (256 per connection), not " + calls);
         check("--value-size", valueBytes, RequestLimits.MAX_VALUE_BYTES);
         check("--keys", keys, KvLoad.MAX_KEYS);
+        check("--rows", rows, KvLoad.MAX_ROWS);
         Duration counted = duration("--count", count);
         if (counted.isZero()) throw usage("--count takes a time above zero");
         if (bySecond && counted.compareTo(LONGEST_BY_SECOND) > 0)
@@ -212,7 +219,8 @@ final class BenchKvCommand implements Callable<Integer> {
                 duration("--warm", warm),
                 duration("--count", count),
                 bySecond,
-                seed);
+                seed,
+                rows);
     }
 
     private Consistency level(Consistency usual) {

@@ -48,6 +48,7 @@ public final class ServerOptions {
                     "shard verify",
                     "capstan top",
                     "bench kv",
+                    "bench rate",
                     "kv txn",
                     "saga run",
                     "saga list",

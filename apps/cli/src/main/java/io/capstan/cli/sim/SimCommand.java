@@ -85,7 +85,9 @@ public final class SimCommand implements Callable<Integer> {
     private SimCommand() {}
 
     public static CommandLine with(Terminal terminal) {
-        return new CommandLine(new SimCommand()).addSubcommand(new SimDetectionCommand(terminal));
+        return new CommandLine(new SimCommand())
+                .addSubcommand(new SimDetectionCommand(terminal))
+                .addSubcommand(new SimStormCommand(terminal));
     }
 
     @Override

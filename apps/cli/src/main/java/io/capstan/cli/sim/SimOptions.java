@@ -96,6 +96,7 @@ final class SimOptions {
                             + " '3pc' and 'sql-3pc' for transactions and SQL with three-phase commits;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
+                            + " 'overload' for more requests than the nodes can serve;"
                             + " 'regions' for requests at local_majority.")
     private String workload = "";
 

@@ -7,12 +7,18 @@ import static io.capstan.server.health.NodeReport.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// What a node says that it delays and refuses. It is no problem of the cluster's health: the node
-/// works as it should.
+/// works as it should. `openBreakers`: the ids of peers.
 public record OverloadReport(
-        String bottleneck, long pausedClients, List<Queue> queues, List<Refusals> refusals) {
-    public static final OverloadReport NONE = new OverloadReport("", 0, List.of(), List.of());
+        String bottleneck,
+        long pausedClients,
+        List<Queue> queues,
+        List<Refusals> refusals,
+        List<String> openBreakers) {
+    public static final OverloadReport NONE =
+            new OverloadReport("", 0, List.of(), List.of(), List.of());
 
     /// Shorter waits are not worth a line.
     private static final long NOTABLE_WAIT_MILLIS = 250;
@@ -30,7 +36,8 @@ public record OverloadReport(
                 text(top, "bottleneck"),
                 number(top, "paused_clients"),
                 objects(top, "queues").stream().map(OverloadReport::queue).toList(),
-                objects(top, "refusals").stream().map(OverloadReport::refusals).toList());
+                objects(top, "refusals").stream().map(OverloadReport::refusals).toList(),
+                objects(top, "open_breakers").stream().map(each -> text(each, "node")).toList());
     }
 
     private static Queue queue(Map<String, Object> fields) {
@@ -53,8 +60,19 @@ public record OverloadReport(
     /// One sentence for each thing that a node of the cluster delays or refuses.
     public static List<String> lines(ClusterReport cluster) {
         return cluster.reports().stream()
-                .flatMap(node -> node.overload().lines(node.name()).stream())
+                .flatMap(node ->
+                        Stream.concat(node.overload().lines(node.name()).stream(), breakers(node)))
                 .toList();
+    }
+
+    private static Stream<String> breakers(NodeReport node) {
+        return node.peers().stream()
+                .filter(peer -> node.overload().openBreakers.contains(peer.id()))
+                .map(peer ->
+                        node.name()
+                                + " holds back requests for "
+                                + peer.name()
+                                + ", which is alive and does not answer them");
     }
 
     List<String> lines(String node) {

@@ -61,6 +61,11 @@ public final class StatusJson {
     }
 
     private void overload(OverloadStatus overload) {
+        if (!overload.openBreakers().isEmpty())
+            objects(
+                    "open_breakers",
+                    overload.openBreakers(),
+                    peer -> out.writeStringProperty("node", peer.toString()));
         if (overload.queues().isEmpty() && overload.refusals().isEmpty()) return;
         out.writeStringProperty("bottleneck", overload.bottleneck().description());
         out.writeNumberProperty("paused_clients", overload.pausedClients());

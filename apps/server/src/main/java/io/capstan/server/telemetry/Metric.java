@@ -119,6 +119,17 @@ enum Metric {
             "table_name",
             "kind",
             "cause"),
+    RETRIES(
+            Kind.COUNTER,
+            "capstan.router.retries",
+            "capstan_router_retries_total",
+            "retries after timeouts that the router's budget has allowed or withheld",
+            "result"),
+    BREAKERS_OPEN(
+            Kind.GAUGE,
+            "capstan.router.breakers.open",
+            "capstan_router_breakers_open",
+            "peers whose circuit breaker holds requests back"),
     TURNS(
             Kind.COUNTER,
             "capstan.host.turns",

@@ -31,14 +31,14 @@ final class OverloadMetrics {
         gauge(Metric.ADMISSION_WAITING, OverloadStatus::waiting);
         gauge(Metric.ADMISSION_PAUSED, OverloadStatus::pausedClients);
         gauge(Metric.ADMISSION_WAIT, OverloadMetrics::longestWaitSeconds);
+        gauge(Metric.BREAKERS_OPEN, status -> status.openBreakers().size());
         for (ShedReason reason : ShedReason.values())
-            FunctionCounter.builder(
-                            Metric.ADMISSION_SHED.key(),
-                            this,
-                            own -> own.status().refusedSoFar().getOrDefault(reason, 0L))
-                    .description(Metric.ADMISSION_SHED.doc())
-                    .tag("cause", reason.label())
-                    .register(registry);
+            counter(
+                    Metric.ADMISSION_SHED,
+                    reason.label(),
+                    status -> status.refusedSoFar().getOrDefault(reason, 0L));
+        counter(Metric.RETRIES, "allowed", status -> status.retries().retries());
+        counter(Metric.RETRIES, "withheld", status -> status.retries().withheld());
         byTable =
                 MultiGauge.builder(Metric.ADMISSION_SHEDDING.key())
                         .description(Metric.ADMISSION_SHEDDING.doc())
@@ -53,6 +53,13 @@ final class OverloadMetrics {
         Gauge.builder(metric.key(), () -> figure.applyAsDouble(status()))
                 .description(metric.doc())
                 .baseUnit(NodeMetrics.unit(metric))
+                .register(registry);
+    }
+
+    private void counter(Metric metric, String label, ToDoubleFunction<OverloadStatus> figure) {
+        FunctionCounter.builder(metric.key(), this, own -> figure.applyAsDouble(own.status()))
+                .description(metric.doc())
+                .tag(metric.labels().getFirst(), label)
                 .register(registry);
     }
 

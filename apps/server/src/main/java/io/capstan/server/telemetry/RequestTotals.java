@@ -1,5 +1,6 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.core.request.OperationKind;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.distribution.CountAtBucket;
@@ -23,6 +24,8 @@ public record RequestTotals(long done, long failed, List<Long> doneWithin) {
                 failed += timer.count();
                 continue;
             }
+            // A feed's poll waits on purpose, and is no load.
+            if (OperationKind.FEED.label().equals(timer.getId().getTag("operation"))) continue;
             done += timer.count();
             CountAtBucket[] buckets = timer.takeSnapshot().histogramCounts();
             for (int i = 0; i < within.length; i++) within[i] += (long) buckets[i].count();

@@ -42,7 +42,7 @@ public final class RetryAfter {
     }
 
     private static boolean isForOverload(ErrorCode code) {
-        return code == ErrorCode.OVERLOADED;
+        return code == ErrorCode.OVERLOADED || code == ErrorCode.RATE_LIMITED;
     }
 
     private static boolean isDigit(char c) {

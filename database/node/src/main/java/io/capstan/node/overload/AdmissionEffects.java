@@ -8,6 +8,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RetryAfter;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.EnteringRequest;
 import io.capstan.node.dispatch.RequestDispatcher;
@@ -32,7 +33,10 @@ record AdmissionEffects(
         var cause = new RefusalCounts.Cause(work.request().table(), kind, reason, null);
         Request request = work.request();
         if (kind == LaneKind.RELAYED)
-            requests.replicaAnswered(request.origin(), request.id(), refusals.count(cause));
+            requests.replicaAnswered(
+                    request.origin(),
+                    request.id(),
+                    RetryAfter.addTo(refusals.count(cause), retryAfterNanos / MILLI));
         else requests.shed(work, refusals.count(cause), retryAfterNanos / MILLI);
     }
 

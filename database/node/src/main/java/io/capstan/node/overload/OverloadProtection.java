@@ -14,6 +14,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.AdmissionGate;
 import io.capstan.node.dispatch.EnteringRequest;
 import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.node.router.Router;
 import io.capstan.overload.admission.Admission;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
     private record PausedStep(long dueNanos, Runnable step) {}
 
     private final Catalog catalog;
+    private final Router router;
     private final LoadSigns signs;
     private final RefusalCounts refusals;
     private final Admission<EnteringRequest> admission;
@@ -51,6 +53,7 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
             Network network,
             LoadSigns signs) {
         this.catalog = catalog;
+        router = requests.router();
         this.signs = signs;
         refusals = new RefusalCounts(name, catalog);
         admission = new Admission<>(new AdmissionEffects(requests, catalog, network, refusals));
@@ -75,7 +78,7 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
         signs.requestEntered(request.table());
         if (admission.passesRelayed(request, now.monotonicNanos())) return false;
         var relayed = new EnteringRequest(request, 0, 0, "", RequestMarks.NONE);
-        admission.holdRelayed(
+        admission.offerRelayed(
                 relayed, request, timeoutMillis(relayed, now) * MILLI, now.monotonicNanos());
         return true;
     }
@@ -148,7 +151,8 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
                         .map(lane -> new OverloadStatus.Queue(refusals.nameOf(lane.table()), lane))
                         .toList(),
                 refusals.recent(),
-                refusals.totals());
+                refusals.totals(),
+                router.retryStatus(nowNanos));
     }
 
     private void followCatalog() {

@@ -1,5 +1,8 @@
 package io.capstan.node.overload;
 
+import io.capstan.core.id.NodeId;
+import io.capstan.node.router.RetryStatus;
+import io.capstan.overload.CircuitBreaker;
 import io.capstan.overload.admission.LaneKind;
 import io.capstan.overload.admission.LaneStatus;
 import io.capstan.overload.admission.ShedReason;
@@ -18,10 +21,26 @@ public record OverloadStatus(
         Bottleneck bottleneck,
         List<Queue> queues,
         List<Refusals> refusals,
-        Map<ShedReason, Long> refusedSoFar) {
+        Map<ShedReason, Long> refusedSoFar,
+        RetryStatus retries) {
 
     public static final OverloadStatus IDLE =
-            new OverloadStatus(0, 0, Bottleneck.REPLICAS, List.of(), List.of(), new TreeMap<>());
+            new OverloadStatus(
+                    0,
+                    0,
+                    Bottleneck.REPLICAS,
+                    List.of(),
+                    List.of(),
+                    new TreeMap<>(),
+                    new RetryStatus(0, 0, 0, List.of()));
+
+    /// The peers to which the router holds requests back.
+    public List<NodeId> openBreakers() {
+        return retries.breakers().stream()
+                .filter(breaker -> breaker.state() != CircuitBreaker.State.CLOSED)
+                .map(RetryStatus.Breaker::peer)
+                .toList();
+    }
 
     /// What waiting requests most likely wait for.
     public enum Bottleneck {

@@ -17,8 +17,8 @@ import java.util.SortedMap;
 /// request. All times are those of the monotonic clock, in nanoseconds.
 ///
 /// Invariants
-/// 1. A request that is shed was not admitted, and no request is shed while an earlier attempt of
-///    it is in progress here.
+/// 1. A request that is shed was not admitted, and no client's request is shed while an earlier
+///    attempt of it is in progress here.
 /// 2. [WorkClass#ESSENTIAL] requests never wait.
 /// 3. A request that need not wait allocates nothing, unless it is background work or its lane has
 ///    a limit.
@@ -84,8 +84,8 @@ public final class Admission<T> {
         makesRoom = wanted;
     }
 
-    /// A request has arrived, whose answer is useful for `timeoutNanos`. A repetition of one that
-    /// waits is dropped, since that one will be answered.
+    /// A client's request has arrived, whose answer is useful for `timeoutNanos`. A repetition of
+    /// one that waits is dropped, since that one will be answered.
     public void offer(
             T work,
             Request request,
@@ -100,67 +100,75 @@ public final class Admission<T> {
                         ? LaneKind.BACKGROUND
                         : RequestClasses.kindOf(request.operation());
         Lane<T> lane = isOn ? lanes.findOrCreate(request.table(), kind, now) : null;
+        // The node itself refuses what has expired already, and so tells a client with a wrong
+        // clock.
         if (lane == null || timeoutNanos <= 0) {
             node.admit(work, 0);
             return;
         }
         lane.countOffered(now);
-        if (workClass == WorkClass.ESSENTIAL) {
-            queues.start(lane, request, now);
+        boolean isCharged = workClass != WorkClass.ESSENTIAL;
+        RateLimiter.Bucket empty = isCharged ? limiter.emptiest(lane.table, user, now) : null;
+        if (empty == null && startsAtOnce(lane, request, workClass, now)) {
+            if (isCharged) limiter.charge(lane.table, user, now);
             node.admit(work, 0);
             return;
         }
-        RateLimiter.Bucket empty = limiter.emptiest(lane.table, user, now);
-        if (empty == null && mayStart(lane, workClass, now)) {
-            limiter.charge(lane.table, user, now);
-            lane.queueOf(workClass).delay.serves(0, 0, 0, now);
-            queues.start(lane, request, now);
-            node.admit(work, 0);
-            return;
-        }
-        long patience = Math.min(timeoutNanos / 2, maxWaitNanos);
+        long patience = patienceNanos(timeoutNanos);
         long delay = empty == null ? 0 : empty.waitNanos(now);
-        long maxDelay = Math.min(patience, MAX_RATE_DELAY_NANOS);
-        Lane.Queue<T> queue = lane.queueOf(workClass);
+        boolean mayWait =
+                workClass != WorkClass.INTERACTIVE
+                        || delay <= Math.min(patience, MAX_RATE_DELAY_NANOS);
         if (node.isInProgress(request.id())) {
             node.admit(work, 0);
-        } else if (empty != null && delay > maxDelay && workClass == WorkClass.INTERACTIVE) {
+        } else if (empty != null && !mayWait) {
             node.shedFor(empty.limit, work, kind, delay);
-        } else if (queue.delay.refuses(queue.requests.size(), patience, now)) {
-            node.shed(work, kind, ShedReason.WAITING_TIME, QueueDelay.TARGET_NANOS);
-        } else if (memory.isFull(lane)) {
-            node.shed(work, kind, ShedReason.MEMORY, QueueDelay.TARGET_NANOS);
-        } else {
+        } else if (!isShed(work, lane, workClass, patience, now)) {
             limiter.charge(lane.table, user, now);
             hold(Waiting.of(work, request, workClass, lane, now, delay, patience, timeoutNanos));
         }
     }
 
-    /// Whether a request that another node has admitted can go to its replica now. If not, pass it
-    /// to [#holdRelayed].
+    /// Whether a request that another node has admitted goes to its replica now. If not, pass it to
+    /// [#offerRelayed].
     public boolean passesRelayed(Request request, long now) {
-        WorkClass workClass = RequestClasses.of(request, false);
         Lane<T> lane = isOn ? lanes.findOrCreate(request.table(), LaneKind.RELAYED, now) : null;
-        if (lane == null) return true;
-        if (workClass != WorkClass.ESSENTIAL && !mayStart(lane, workClass, now)) return false;
-        budget.admit();
+        return lane == null || startsAtOnce(lane, request, RequestClasses.of(request, false), now);
+    }
+
+    /// Many nodes can each send little, and together too much. So the replica's node sheds too.
+    public void offerRelayed(T work, Request request, long timeoutNanos, long now) {
+        Lane<T> lane = Objects.requireNonNull(lanes.find(request.table(), LaneKind.RELAYED));
+        WorkClass workClass = RequestClasses.of(request, false);
+        long patience = patienceNanos(timeoutNanos);
+        if (!memory.contains(request.id()) && !isShed(work, lane, workClass, patience, now))
+            hold(Waiting.of(work, request, workClass, lane, now, 0, patience, timeoutNanos));
+    }
+
+    private long patienceNanos(long timeoutNanos) {
+        return Math.min(timeoutNanos / 2, maxWaitNanos);
+    }
+
+    /// Accounts for the request if it need not wait.
+    private boolean startsAtOnce(Lane<T> lane, Request request, WorkClass workClass, long now) {
+        if (workClass != WorkClass.ESSENTIAL) {
+            if (budget.remaining() <= 0 || !lane.isOpenTo(workClass) || !pace.allows(lane, now))
+                return false;
+            lane.queueOf(workClass).delay.serves(0, 0, 0, now);
+        }
+        queues.start(lane, request, now);
         return true;
     }
 
-    /// It is never late: the window of its first node answers to the delay.
-    public void holdRelayed(T work, Request request, long timeoutNanos, long now) {
-        Lane<T> lane = Objects.requireNonNull(lanes.find(request.table(), LaneKind.RELAYED));
-        if (memory.contains(request.id())) return;
-        if (memory.isFull(lane)) {
-            node.shed(work, lane.kind, ShedReason.MEMORY, QueueDelay.TARGET_NANOS);
-            return;
-        }
-        WorkClass workClass = RequestClasses.of(request, false);
-        hold(Waiting.of(work, request, workClass, lane, now, 0, timeoutNanos, timeoutNanos));
-    }
-
-    private boolean mayStart(Lane<T> lane, WorkClass workClass, long now) {
-        return budget.remaining() > 0 && lane.isOpenTo(workClass) && pace.allows(lane, now);
+    /// Sheds a new request if it may not wait.
+    private boolean isShed(
+            T work, Lane<T> lane, WorkClass workClass, long patienceNanos, long now) {
+        Lane.Queue<T> queue = lane.queueOf(workClass);
+        boolean isTooLate = queue.delay.refuses(queue.requests.size(), patienceNanos, now);
+        if (!isTooLate && !memory.isFull(lane)) return false;
+        ShedReason reason = isTooLate ? ShedReason.WAITING_TIME : ShedReason.MEMORY;
+        node.shed(work, lane.kind, reason, QueueDelay.TARGET_NANOS);
+        return true;
     }
 
     private void hold(Waiting<T> waiting) {

@@ -130,6 +130,11 @@ public final class KvBench {
         };
     }
 
+    /// Sends calls at these rates, and returns a result for each.
+    public List<OpenLoop.Result> offer(List<OpenLoop.Phase> phases) throws InterruptedException {
+        return new OpenLoop(sessions, call, load.seed()).run(phases, deadline);
+    }
+
     /// Keeps `inFlight` requests in flight, at least 1, for as long as the load says. Runs
     /// `counting` when the measured time begins.
     public BenchResult measure(int inFlight, Runnable counting) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.capstan.bench.kv;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.Command;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -14,6 +15,7 @@ import java.util.Locale;
 /// - `warmup`, `measured`: results count if they arrive in the second of these periods.
 /// - `bySecond`: whether each whole second is also measured by itself.
 /// - `seed`: determines keys and values.
+/// - `rows`: how many keys each put writes.
 public record KvLoad(
         LoadOperation operation,
         Consistency level,
@@ -23,9 +25,27 @@ public record KvLoad(
         Duration warmup,
         Duration measured,
         boolean bySecond,
-        long seed) {
+        long seed,
+        int rows) {
+
+    /// Puts of one row.
+    public KvLoad(
+            LoadOperation operation,
+            Consistency level,
+            ReplicaCount replicaCount,
+            int valueBytes,
+            int keys,
+            Duration warmup,
+            Duration measured,
+            boolean bySecond,
+            long seed) {
+        this(operation, level, replicaCount, valueBytes, keys, warmup, measured, bySecond, seed, 1);
+    }
+
     /// All keys are kept in memory, so that none has to be built while time is measured.
     public static final int MAX_KEYS = 10_000_000;
+
+    public static final int MAX_ROWS = Command.MAX_PARTS;
 
     /// The operation that every slot repeats.
     public enum LoadOperation {

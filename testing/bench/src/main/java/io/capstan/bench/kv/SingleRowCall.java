@@ -2,22 +2,30 @@ package io.capstan.bench.kv;
 
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
-/// A put or a get of a random key, outside any transaction.
+/// A put of random keys or a get of one, outside any transaction.
 record SingleRowCall(TableId table, KvLoad load, BenchRows rows) implements BenchCall {
     @Override
     public void start(CapstanClient session, Randomness random, Consumer<String> completed) {
-        Bytes key = random.pick(rows.keys());
-        Operation request = isPut() ? Requests.put(key, rows.value()) : Requests.get(key);
+        Operation request = isPut() ? put(random) : Requests.get(random.pick(rows.keys()));
         session.submit(table, load.level(), load.replicaCount(), request)
                 .whenComplete((finished, _) -> completed.accept(error(finished.outcome())));
+    }
+
+    private Operation put(Randomness random) {
+        List<Mutation> puts = new ArrayList<>(load.rows());
+        while (puts.size() < load.rows())
+            puts.add(new Mutation.Put(random.pick(rows.keys()), rows.value()));
+        return Requests.operation(List.of(), puts);
     }
 
     private boolean isPut() {

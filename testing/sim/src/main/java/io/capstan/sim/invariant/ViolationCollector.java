@@ -48,6 +48,9 @@ public final class ViolationCollector {
     /// time.
     public static final String LIVENESS = "liveness";
 
+    /// A flood of requests alone caused an election, stopped useful work, or outlasted itself.
+    public static final String OVERLOAD = "overload";
+
     /// Replicas at the same position have different states.
     public static final String CONVERGENCE = "convergence";
 
@@ -80,6 +83,7 @@ public final class ViolationCollector {
                     BOUNDS,
                     SYSTEM_GROUP,
                     LIVENESS,
+                    OVERLOAD,
                     CONVERGENCE,
                     AGREEMENT,
                     REPLICA_INVARIANT,

@@ -6,6 +6,7 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
@@ -26,7 +27,10 @@ import io.capstan.sim.trace.TraceDigest;
 import io.capstan.sim.trace.TraceFormatter;
 import io.capstan.sim.trace.TraceHash;
 import io.capstan.sim.world.WorldObserver;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Observes all events of a run and passes them to the trace hash, the counters, the internal
@@ -43,6 +47,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
     private final Optional<ReplicaInvariantCheck> replicaInvariants;
     private final Optional<AgreementCheck> agreement;
     private final Optional<CommitAgreementCheck> commits;
+    private final SortedMap<Integer, NodeObserver> nodes = new TreeMap<>();
     private Predicate<ActorAddress> expectedToStop = address -> false;
     private Optional<AllowedAnomalies> allowedAnomalies = Optional.empty();
     private Optional<Failovers> failovers = Optional.empty();
@@ -90,7 +95,15 @@ final class RunObserver implements WorldObserver, OperationObserver {
 
     @Override
     public HostObserver hostObserver(int place) {
-        return new NodeObserver(place);
+        return nodes.computeIfAbsent(place, NodeObserver::new);
+    }
+
+    @Override
+    public int takeHandledRequests(int place) {
+        NodeObserver node = Objects.requireNonNull(nodes.get(place));
+        int handled = node.handledRequests;
+        node.handledRequests = 0;
+        return handled;
     }
 
     @Override
@@ -124,6 +137,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
     /// Observes the host in one place.
     private final class NodeObserver implements HostObserver {
         private final int place;
+        private int handledRequests;
 
         NodeObserver(int place) {
             this.place = place;
@@ -132,6 +146,9 @@ final class RunObserver implements WorldObserver, OperationObserver {
         @Override
         public void inputHandled(ActorAddress address, Actor<?> actor, ActorInput<?> input) {
             counters.events++;
+            if (input instanceof ActorInput.RequestReceived<?>(var request)
+                    && !address.shard().isNone()
+                    && !request.table().equals(TableId.SYSTEM)) handledRequests++;
             hash.add(
                     time.nanos(),
                     place,

@@ -221,7 +221,7 @@ public record CampaignOverrides(
     /// The generated configuration with these overrides.
     public SimulationConfig applyTo(SimulationConfig drawn) {
         if (transactions.isPresent()) {
-            SimulationConfig with = drawn.with(tablesOfWorkload(drawn));
+            SimulationConfig with = transactions.get().adjust(drawn.with(tablesOfWorkload(drawn)));
             return hasDirectories() ? with.with(someByRange(with)) : with;
         }
         SimulationConfig with =

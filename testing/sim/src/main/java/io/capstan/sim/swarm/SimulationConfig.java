@@ -48,14 +48,19 @@ public record SimulationConfig(
     }
 
     public SimulationConfig with(WorkloadOptions other) {
-        return with(tables, other);
+        return with(tables, other, replication);
     }
 
     public SimulationConfig with(List<TableSpec> others) {
-        return with(others, workload);
+        return with(others, workload, replication);
     }
 
-    private SimulationConfig with(List<TableSpec> otherTables, WorkloadOptions otherLoad) {
+    public SimulationConfig with(ReplicationOptions other) {
+        return with(tables, workload, other);
+    }
+
+    private SimulationConfig with(
+            List<TableSpec> otherTables, WorkloadOptions otherLoad, ReplicationOptions options) {
         return new SimulationConfig(
                 seed,
                 protocol,
@@ -63,7 +68,7 @@ public record SimulationConfig(
                 otherTables,
                 otherLoad,
                 linkProfile,
-                replication,
+                options,
                 flushAfterBytes,
                 log,
                 faultKinds,

@@ -12,6 +12,11 @@ public interface WorkloadPlan {
     /// protocol get the run's protocol, if that orders writes too.
     List<TableSpec> tables(SimulationConfig drawn);
 
+    /// The configuration with whatever else it needs.
+    default SimulationConfig adjust(SimulationConfig drawn) {
+        return drawn;
+    }
+
     /// Whether it can run on tables with the protocol and the options of this one.
     default boolean suits(TableSpec table) {
         return table.has(Trait.TRANSACTIONS);

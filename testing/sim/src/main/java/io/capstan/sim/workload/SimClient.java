@@ -6,6 +6,7 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.LinkChange;
 import io.capstan.client.OutboundFrame;
 import io.capstan.client.RequestResult;
+import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
@@ -86,6 +87,11 @@ public final class SimClient implements Endpoint {
         core.requireAttestations(table, replicas, entropy);
     }
 
+    /// See [ClientCore#retryWithoutLimits].
+    public void retryWithoutLimits() {
+        core.retryWithoutLimits();
+    }
+
     /// What the session has seen.
     public SessionToken sessionToken() {
         return core.session().token();
@@ -129,7 +135,11 @@ public final class SimClient implements Endpoint {
 
     /// Sends a request; `finished` receives the outcome once.
     public void submit(ClientRequest errand, Consumer<Outcome> finished) {
-        long ticket = core.submit(clock.monotonicNanos(), clock.wallMillis(), errand);
+        submit(errand, Requester.FOREGROUND, finished);
+    }
+
+    public void submit(ClientRequest errand, Requester requester, Consumer<Outcome> finished) {
+        long ticket = core.submit(clock.monotonicNanos(), clock.wallMillis(), errand, requester);
         callbacks.put(ticket, finished);
         drain();
     }

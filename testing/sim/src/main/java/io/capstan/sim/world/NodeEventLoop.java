@@ -27,6 +27,9 @@ final class NodeEventLoop implements DeviceCompletions {
     /// The longest time from an input to the turn that handles it.
     private static final int MAX_WAKEUP_MICROS = 40;
 
+    /// Reading a client's frame and refusing its request takes a part of the service time.
+    private static final int FRAMES_PER_SERVICE_TIME = 25;
+
     private final World world;
     private final int place;
     private final ProcessRun process;
@@ -37,6 +40,12 @@ final class NodeEventLoop implements DeviceCompletions {
     private boolean turnScheduled;
     private long timerAt = Long.MAX_VALUE;
     private long pausedUntil;
+
+    /// The time that the last turn has taken ends then.
+    private long busyUntil;
+
+    private long serviceNanos;
+    private int clientFrames;
 
     /// Until then the node receives no frames from other nodes, because its machine was suspended.
     private long reconnectedAt;
@@ -70,6 +79,7 @@ final class NodeEventLoop implements DeviceCompletions {
             pausedBy = null;
         }
         if (!from.isClient() && world.now() < reconnectedAt) return;
+        if (from.isClient()) clientFrames++;
         host().received(from, frame);
         scheduleTurn();
     }
@@ -104,7 +114,7 @@ final class NodeEventLoop implements DeviceCompletions {
         if (turnScheduled || process.isInTurn()) return;
         turnScheduled = true;
         long soon = world.now() + (1 + random.below(MAX_WAKEUP_MICROS)) * MICRO;
-        world.scheduler().at(Math.max(soon, pausedUntil), this::runTurn);
+        world.scheduler().at(Math.max(soon, Math.max(pausedUntil, busyUntil)), this::runTurn);
     }
 
     // ---- turns and timers -------------------------------------------------------------------
@@ -118,7 +128,23 @@ final class NodeEventLoop implements DeviceCompletions {
             scheduleTurn();
             return;
         }
-        if (process.execute(host()::turn)) scheduleNext();
+        if (!process.execute(host()::turn)) return;
+        spendServiceTime();
+        scheduleNext();
+    }
+
+    void setServiceTime(long nanos) {
+        serviceNanos = nanos;
+    }
+
+    private void spendServiceTime() {
+        long took =
+                serviceNanos * world.observer().takeHandledRequests(place)
+                        + serviceNanos * clientFrames / FRAMES_PER_SERVICE_TIME;
+        clientFrames = 0;
+        if (serviceNanos == 0) return;
+        busyUntil = world.now() + took;
+        host().turnTook(took);
     }
 
     /// After a turn, schedules the next one if there is work, or else the next timer.
@@ -149,7 +175,8 @@ final class NodeEventLoop implements DeviceCompletions {
             return;
         }
         turnScheduled = true;
-        world.scheduler().at(Math.max(world.now(), pausedUntil), this::runTurn);
+        world.scheduler()
+                .at(Math.max(world.now(), Math.max(pausedUntil, busyUntil)), this::runTurn);
     }
 
     // ---- what holds it up -------------------------------------------------------------------

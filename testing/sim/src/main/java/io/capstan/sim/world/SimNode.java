@@ -52,6 +52,7 @@ public final class SimNode implements Endpoint {
     private NodeEventLoop eventLoop;
     private @Nullable FolderCopy restored;
     private int incarnation;
+    private long serviceNanos;
     private boolean wiped;
     private boolean removalExpected;
     private List<String> joinAddresses = List.of();
@@ -158,6 +159,7 @@ public final class SimNode implements Endpoint {
         NodeEventLoop newLoop = new NodeEventLoop(world, place, newProcess, clock, random);
         process = newProcess;
         eventLoop = newLoop;
+        newLoop.setServiceTime(serviceNanos);
         incarnation++;
         Randomness chance = random.stream("life" + incarnation);
         InterceptedDisk disks = new InterceptedDisk(newProcess, devices);
@@ -330,6 +332,12 @@ public final class SimNode implements Endpoint {
     public void setClockDrift(long partsPerMillion) {
         clock.setDrift(partsPerMillion);
         if (isUp() && !process.isInTurn()) eventLoop.scheduleNext();
+    }
+
+    /// From now on each request that one of its replicas handles keeps the node busy this long.
+    public void setServiceTime(long nanos) {
+        serviceNanos = nanos;
+        eventLoop.setServiceTime(nanos);
     }
 
     public void setDiskFull(boolean now) {

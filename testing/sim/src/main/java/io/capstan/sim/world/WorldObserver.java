@@ -9,6 +9,12 @@ public interface WorldObserver {
     /// The observer of the host in this place.
     HostObserver hostObserver(int place);
 
+    /// How many requests the replicas of users' tables in this place have handled since the last
+    /// call. They take time if the node has a service time.
+    default int takeHandledRequests(int place) {
+        return 0;
+    }
+
     /// A frame arrived at its receiver.
     void delivered(int fromPlace, int toPlace, NodeId from, Bytes frame);
 
