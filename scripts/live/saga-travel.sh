@@ -11,9 +11,9 @@ command -v python3 >/dev/null || skip "this test needs python3"
 [ $# -gt 0 ] || set -- {trip,flight,hotel,payment,confirm,miles}:action {hotel,flight,trip}:compensation
 
 await_line() { # FILE PATTERN [COUNT]
-    local until=$((SECONDS + 60))
+    local looks=0
     until [ "$(grep -cE "$2" "$work/$1")" -ge "${3:-1}" ]; do
-        [ "$SECONDS" -lt "$until" ] || fail "$1 has no line '$2': $(tail -n 30 "$work/$1")"
+        [ $((looks += 1)) -lt 1200 ] || fail "$1 has no line '$2': $(tail -n 30 "$work/$1")"
         sleep 0.05
     done
 }

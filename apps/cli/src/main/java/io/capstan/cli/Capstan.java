@@ -161,7 +161,6 @@ public final class Capstan {
                 () ->
                         KvCommand.with(terminal)
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
-        verbs.put("saga", () -> SagaCommand.with(terminal));
         verbs.put("crdt", () -> new CrdtCommand(terminal));
         verbs.put("feed", () -> new FeedCommand(terminal));
         verbs.put(
@@ -170,6 +169,7 @@ public final class Capstan {
         verbs.put("directory", () -> new DirectoryCommand(terminal));
         verbs.put("balance", () -> BalanceCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
+        verbs.put("saga", () -> SagaCommand.with(terminal));
         verbs.put("job", () -> new JobCommand(terminal));
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));
         verbs.put("limit", () -> new LimitCommand(terminal));
