@@ -15,6 +15,12 @@ quorum        3  300 quorum --ops 1000
 transactions  3  300 raft --ops 600 --workload transactions --isolation serializable
 transactions  3  300 raft --ops 600 --workload transactions --isolation snapshot
 transactions  3  300 raft --ops 600 --workload transactions --isolation read-committed
+three-phase   3  300 raft --ops 300 --workload 3pc
+three-phase   2   40 raft --ops 400 --workload 3pc --reshard
+three-phase   2   10 raft --ops 400 --workload 3pc --reshard --policy partitioning=directory --isolation snapshot
+three-phase   2   10 paxos --ops 300 --workload 3pc
+three-phase   1   10 primary_backup --ops 300 --workload 3pc --policy ack=sync
+three-phase   1    6 raft --ops 300 --workload sql-3pc --reshard
 sql           1  300 raft --ops 400 --workload sql
 sagas         1  300 raft --ops 80 --workload sagas
 sagas         1   30 raft --ops 80 --workload sagas --reshard
@@ -99,6 +105,7 @@ crdt          /core/crdt/ /replication/merge/
 pbft          /replication/pbft/ /node/keys/ /core/attest/ /sim/byzantine/
 sagas         frontends/saga/ /client/saga/ /sqlsim/saga/
 transactions  /transaction/
+three-phase   /transaction/coordinator/ /sim/commit/
 sql           /sql/table/ /sql/ddl/ frontends/sqlstore/ frontends/backup/ testing/sqlsim/
 END
 }
