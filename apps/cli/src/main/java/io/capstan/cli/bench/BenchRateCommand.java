@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
         name = "rate",
         description = {
             "Measures a running cluster at fixed rates, also above what it can serve. A call",
-            "is useful if it succeeds within --deadline. It overwrites rows, so use a separate table."
+            "is useful if it succeeds within --deadline. It overwrites rows, so use a",
+            "separate table."
         },
         mixinStandardHelpOptions = true,
         footer = {"", "Latency begins when a call was due. Results are printed at the end."})
