@@ -16,11 +16,9 @@ import java.util.stream.Stream;
 
 /// Makes the store's threads use the time in which the node waits for its disk and its peers.
 ///
-/// - Compactions run in Linux's idle class. A node that leaves them no time stalls its writes in
-///   the end, and they catch up.
-/// - The loop may have to wait for the threads that fill and flush memory tables, so these keep a
-///   share of the processor. They get a long time slice: since Linux 6.12, a thread that wakes up
-///   with a shorter one interrupts them.
+/// They get a lower priority and a long time slice: since Linux 6.12, a thread that wakes up with a
+/// shorter one interrupts them. But they keep a share of the processor. In the idle class,
+/// compactions would get none from a node that is busy refusing a flood, and writes would stop.
 public final class BackgroundPriorities {
     /// The name of the thread that writes the full buffers of a [BufferedStore].
     public static final String BUFFER_THREAD = "capstan-store";
@@ -31,7 +29,6 @@ public final class BackgroundPriorities {
     private static final Path THREADS = PROCESS.resolve("task");
 
     static final int SCHED_BATCH = 3;
-    static final int SCHED_IDLE = 5;
 
     /// A third of the share of the process's other threads.
     static final int ADDED_NICE = 5;
@@ -57,8 +54,7 @@ public final class BackgroundPriorities {
             int nice = Math.min(MAX_NICE, statField(PROCESS, NICE_FIELD) + ADDED_NICE);
             for (Path thread : threads.toList())
                 switch (nameOf(thread)) {
-                    case COMPACTION_THREAD -> schedule(thread, SCHED_IDLE, nice);
-                    case BUFFER_THREAD, FLUSH_THREAD -> schedule(thread, SCHED_BATCH, nice);
+                    case BUFFER_THREAD, FLUSH_THREAD, COMPACTION_THREAD -> schedule(thread, nice);
                     default -> {}
                 }
         } catch (Throwable e) {
@@ -89,7 +85,7 @@ public final class BackgroundPriorities {
     /// Most C libraries lack `sched_setattr`, so it is called by its number. If the system refuses,
     /// the thread keeps its priority.
     @SuppressWarnings("restricted")
-    private static void schedule(Path thread, int policy, int nice) throws Throwable {
+    private static void schedule(Path thread, int nice) throws Throwable {
         Linker linker = Linker.nativeLinker();
         MethodHandle systemCall =
                 linker.downcallHandle(
@@ -99,7 +95,7 @@ public final class BackgroundPriorities {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment attributes = arena.allocate(ATTRIBUTES_BYTES, Long.BYTES);
             attributes.set(JAVA_INT, 0, ATTRIBUTES_BYTES);
-            attributes.set(JAVA_INT, POLICY_AT, policy);
+            attributes.set(JAVA_INT, POLICY_AT, SCHED_BATCH);
             attributes.set(JAVA_INT, NICE_AT, nice);
             attributes.set(JAVA_LONG, SLICE_AT, LONGEST_SLICE_NANOS);
             long id = Long.parseLong(thread.getFileName().toString());

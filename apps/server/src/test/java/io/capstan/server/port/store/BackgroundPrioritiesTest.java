@@ -26,7 +26,7 @@ class BackgroundPrioritiesTest {
                                 BackgroundPriorities.SCHED_BATCH,
                                 Math.min(19, usual.nice() + BackgroundPriorities.ADDED_NICE)));
         assertThat(afterLowering("rocksdb:low").policy())
-                .isEqualTo(BackgroundPriorities.SCHED_IDLE);
+                .isEqualTo(BackgroundPriorities.SCHED_BATCH);
     }
 
     private static Scheduling afterLowering(String threadName)
