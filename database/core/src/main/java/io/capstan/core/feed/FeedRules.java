@@ -25,6 +25,16 @@ public final class FeedRules {
         return Optional.empty();
     }
 
+    /// What the feed of a table with this policy gives, for its guarantee card.
+    public static String cardText(TablePolicy policy) {
+        return obstacle(policy)
+                .map(why -> "refused: " + why)
+                .orElse(
+                        policy.has(Trait.ONE_ORDER)
+                                ? "every acknowledged change, in order per key, with resolved times"
+                                : "merged rows at least once; may skip superseded ones; no resolved times");
+    }
+
     /// Why the table has no feed; empty if it has one.
     public static Optional<Outcome.Refused> refusal(TableEntry table) {
         if (table.id().equals(TableId.SYSTEM))

@@ -2,12 +2,13 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.feed.FeedRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Prints the guarantee card of a table: six or more lines that say what the table guarantees. The
-/// card is derived from [Guarantees] alone, in [its protocol's words][ProtocolRules#card].
+/// Prints the guarantee card of a table: seven or more lines that say what the table guarantees.
+/// The card is derived from [Guarantees] alone, in [its protocol's words][ProtocolRules#card].
 public final class GuaranteeCard {
     private GuaranteeCard() {}
 
@@ -21,6 +22,7 @@ public final class GuaranteeCard {
         lines.add(line("partition", text.partition()));
         lines.add(line("normally", text.normally()));
         lines.add(line("transaction", text.transaction()));
+        lines.add(line("feed", FeedRules.cardText(guarantees.policy())));
         for (CardText.Line more : text.more()) lines.add(line(more.label(), more.text()));
         return String.join("\n", lines);
     }

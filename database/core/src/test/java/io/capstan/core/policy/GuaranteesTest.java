@@ -26,7 +26,8 @@ class GuaranteesTest {
                           survives    1 of 3 replicas down, for reads and writes; 2 down, for reads at eventual
                           partition   the side with 2 of 3 replicas continues; the other refuses writes and linearizable reads, and still answers reads at eventual
                           normally    a write is acknowledged once 2 of 3 replicas hold it durably; a read asks the leader, or waits until the leader confirms it
-                          transaction strictly serializable by default; read-only ones may lag by the clock error\
+                          transaction strictly serializable by default; read-only ones may lag by the clock error
+                          feed        every acknowledged change, in order per key, with resolved times\
                         """);
     }
 
@@ -48,7 +49,8 @@ class GuaranteesTest {
                           survives    2 of 5 replicas down, for reads and writes
                           partition   the side with 3 of 5 replicas continues; the other refuses writes and linearizable reads
                           normally    a write is acknowledged once 3 of 5 replicas hold it durably; the nearest replica that can prove the level answers a read
-                          transaction strictly serializable by default; read-only ones may lag by the clock error\
+                          transaction strictly serializable by default; read-only ones may lag by the clock error
+                          feed        every acknowledged change, in order per key, with resolved times\
                         """);
     }
 

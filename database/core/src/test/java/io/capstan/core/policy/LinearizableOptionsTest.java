@@ -49,7 +49,8 @@ class LinearizableOptionsTest {
                           survives    1 of 3 replicas down, for writes and linearizable reads; 2 down, for reads at eventual
                           partition   the side with 2 of 3 replicas continues; the other refuses writes and linearizable reads, and still answers reads at eventual
                           normally    a write asks for the newest version, then waits for 2 of 3 replicas; a linearizable read waits until 2 hold its result
-                          transaction refused: the table has no single order of writes\
+                          transaction refused: the table has no single order of writes
+                          feed        merged rows at least once; may skip superseded ones; no resolved times\
                         """);
     }
 

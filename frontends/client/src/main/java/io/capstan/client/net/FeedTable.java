@@ -86,7 +86,7 @@ final class FeedTable {
 
     private CapstanException lostName() {
         return ended(
-                "the table was dropped, renamed, or replaced by a restore or a copy. After a"
+                "the table was dropped, renamed, or replaced by another. After a"
                         + " renaming, watch the new name with this feed's cursor; otherwise start"
                         + " a new feed with a first scan");
     }

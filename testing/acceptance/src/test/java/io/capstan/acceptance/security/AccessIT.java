@@ -112,6 +112,13 @@ class AccessIT {
         }
     }
 
+    @Nested
+    class Feeds extends FeedCases {
+        Feeds() {
+            super(cluster);
+        }
+    }
+
     @Test
     void commandsManageAReaderOfOneTable(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("password"), SecureCluster.PASSWORD + "\r\n");

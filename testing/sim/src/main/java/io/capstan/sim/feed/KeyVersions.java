@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -109,10 +110,13 @@ final class KeyVersions {
     void check() {
         TreeSet<HybridTime> unexplained = new TreeSet<>(versions.keySet());
         int unknownDeletions = 0;
+        boolean mayHaveExpiredUnseen = false;
         for (Write write : writes) {
             if (write.time == null) {
-                if (!write.wasRefused && Optional.empty().equals(write.values.get(this)))
-                    unknownDeletions++;
+                if (write.wasRefused) continue;
+                Optional<Bytes> value = Objects.requireNonNull(write.values.get(this));
+                if (value.isEmpty()) unknownDeletions++;
+                else mayHaveExpiredUnseen |= ttlMillis.containsKey(value.get());
             } else {
                 unexplained.remove(write.time);
                 if (write.wasRefused) report("the write at " + write.time + " was refused");
@@ -121,9 +125,12 @@ final class KeyVersions {
             }
         }
         if (unexplained.size() > unknownDeletions) report("nobody deleted it at " + unexplained);
-        for (Sight sight : sights) check(sight, unknownDeletions > unexplained.size());
+        for (Sight sight : sights)
+            check(sight, mayHaveExpiredUnseen || unknownDeletions > unexplained.size());
     }
 
+    /// `mayLackDeletions`: a write of unknown outcome that nobody has seen may have removed the
+    /// row.
     private void check(Sight sight, boolean mayLackDeletions) {
         Map.Entry<HybridTime, Optional<Bytes>> newest = versions.floorEntry(sight.asOf());
         Optional<HybridTime> expected = Optional.empty();
