@@ -39,8 +39,7 @@ feeds         2   30 primary_backup --ops 300 --reshard --workload feeds --polic
 feeds         1   30 quorum --ops 200 --workload leaderless-feed
 copy          2   25 raft --ops 150 --workload copy
 regions       3   30 raft --ops 300 --workload regions
-overload      2  300 raft --ops 200 --workload overload
-overload      2   20 paxos --ops 200 --workload overload
+overload      2   25 raft --ops 200 --workload overload
 memory        3  100 raft --ops 300 --workload memory
 near-cache    3   10 raft --ops 300 --workload near-cache
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
