@@ -36,8 +36,13 @@ on 1 limit set --for-user ann --table orders 100
 refused CAP-1903 limit remove --for-user ann --table orders --user ann
 on 2 limit list | grep -qE '^orders +ann +100$' || fail "the limit is not listed"
 
-limited=$(useful ann)
-on 1 status | grep "refuses .* user 'ann' on table 'orders' is over its limit" || fail "status does not name the limit"
+# Status keeps refusals for a few seconds only, so it is asked during the load.
+useful ann >"$work/useful" &
+until on 1 status | grep "refuses .* user 'ann' on table 'orders' is over its limit"; do
+    kill -0 $! 2>/dev/null || fail "status does not name the limit"
+done
+wait $!
+limited=$(<"$work/useful")
 [ "$limited" -ge 80 ] && [ "$limited" -le 120 ] || fail "ann wrote $limited rows a second: $(cat "$work/bench")"
 grep -q CAP-1114 "$work/bench" || fail "ann got no CAP-1114: $(cat "$work/bench")"
 [ "$(metric 1 'capstan_admission_shed_total{cause="rate_limit"}')" -gt 0 ] || fail "no refusal was counted"
