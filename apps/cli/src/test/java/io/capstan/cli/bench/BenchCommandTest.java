@@ -37,7 +37,8 @@ class BenchCommandTest {
         assertThat(run("bench", "everything")).isEqualTo(ExitCode.USAGE);
         assertThat(run("bench", "sim", "--rounds", "0")).isEqualTo(ExitCode.USAGE);
         assertThat(run("bench")).isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("'everything'", "must be at least 1", "sim or kv");
+        assertThat(err.toString())
+                .contains("'everything'", "must be at least 1", "sim, kv or rate");
     }
 
     @ParameterizedTest

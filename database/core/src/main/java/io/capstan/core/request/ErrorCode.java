@@ -329,7 +329,7 @@ public enum ErrorCode {
             2004,
             Retry.AFTER_CHECK,
             "In its present state the saga cannot be resumed or compensated.",
-            "`capstan saga show ID` shows how far it has come."),
+            "`capstan saga show` shows how far it has come."),
     FEED_BEHIND(
             2101,
             Retry.NEVER,
