@@ -61,7 +61,7 @@ public class FeedClient {
                 kind.equals("none") ? null : new Follower(reading, table.name(), kind.equals("resumes"));
         System.out.println("begun");
         long begunNanos = System.nanoTime();
-        Load load = new Load(table, seconds > 0 ? seconds : 600, Integer.parseInt(words[2]));
+        Writers load = new Writers(table, seconds > 0 ? seconds : 600, Integer.parseInt(words[2]));
         if (seconds == 0) Thread.ofPlatform().start(() -> load.endAtNextLine(input));
         if (follower != null) follower.readAllOf(load);
         load.done.join();
@@ -72,7 +72,7 @@ public class FeedClient {
     }
 
     /// A writer's n-th put goes to its key n modulo KEYS_PER_WRITER.
-    static class Load {
+    static class Writers {
         final AtomicLong puts = new AtomicLong();
         final AtomicLong lastStamp = new AtomicLong();
         final AtomicLong running = new AtomicLong(WRITERS);
@@ -81,7 +81,7 @@ public class FeedClient {
         volatile long endNanos;
         final int pauseMillis;
 
-        Load(Table table, int seconds, int pauseMillis) {
+        Writers(Table table, int seconds, int pauseMillis) {
             this.table = table;
             this.pauseMillis = pauseMillis;
             endNanos = System.nanoTime() + seconds * 1_000_000_000L;
@@ -136,7 +136,7 @@ public class FeedClient {
             feed = client.watch(table);
         }
 
-        void readAllOf(Load load) {
+        void readAllOf(Writers load) {
             long openedNanos = System.nanoTime();
             while (!load.done.isDone() || resolved.value() < load.lastStamp.get()) {
                 FeedBatch batch = feed.next(Duration.ofSeconds(1));

@@ -15,10 +15,10 @@ import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
-import io.capstan.core.feed.FeedRules;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.CopyRules;
 import io.capstan.core.policy.DirectoryOptions;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.ErrorCode;
@@ -151,7 +151,7 @@ final class TableAlterCommand implements Callable<Integer> {
                                         altered,
                                         card(altered, voters, directory)));
         notices.forEach(notice -> terminal.err().println("note: " + notice));
-        if (copies && FeedRules.obstacle(policy).isPresent())
+        if (copies && FeedSupport.obstacle(policy).isPresent())
             terminal.err()
                     .println("note: such a table has no feed, so it cannot be copied online again");
         return ExitCode.OK;

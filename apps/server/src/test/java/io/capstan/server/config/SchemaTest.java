@@ -53,7 +53,10 @@ class SchemaTest {
     @Test
     void theDefaultsMatchTheComponents() {
         Configuration named = accepted("name = n1");
-        assertThat(NodeSettingsFactory.hostOptions(named))
+        // The default of this one follows the heap, which a host does not know.
+        assertThat(
+                        NodeSettingsFactory.hostOptions(
+                                accepted("name = n1", "storage.memory_tables = 256MiB")))
                 .isEqualTo(
                         HostOptions.named("n1", "127.0.0.1:7400")
                                 .withAdminAddress("127.0.0.1:7080"));

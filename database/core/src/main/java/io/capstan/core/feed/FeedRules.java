@@ -1,10 +1,9 @@
 package io.capstan.core.feed;
 
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
@@ -15,31 +14,11 @@ import java.util.Optional;
 public final class FeedRules {
     private FeedRules() {}
 
-    /// Why a table with this policy has no feed; empty if it has one.
-    public static Optional<String> obstacle(TablePolicy policy) {
-        if (policy.has(Trait.LOSSY_FAILOVER))
-            return Optional.of("a failover could take back changes that it has delivered");
-        if (policy.has(Trait.BYZANTINE))
-            return Optional.of("the replica that serves it would have to be trusted");
-
-        return Optional.empty();
-    }
-
-    /// What the feed of a table with this policy gives, for its guarantee card.
-    public static String cardText(TablePolicy policy) {
-        return obstacle(policy)
-                .map(why -> "refused: " + why)
-                .orElse(
-                        policy.has(Trait.ONE_ORDER)
-                                ? "every acknowledged change, in order per key, with resolved times"
-                                : "merged rows at least once; may skip superseded ones; no resolved times");
-    }
-
     /// Why the table has no feed; empty if it has one.
     public static Optional<Outcome.Refused> refusal(TableEntry table) {
         if (table.id().equals(TableId.SYSTEM))
             return refused(ErrorCode.SYSTEM_TABLE, "the system table has no feed; scan it instead");
-        return obstacle(table.policy())
+        return FeedSupport.obstacle(table.policy())
                 .flatMap(why ->
                         refused(
                                 ErrorCode.FEED_UNSUPPORTED,

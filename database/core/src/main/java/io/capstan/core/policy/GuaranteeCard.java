@@ -2,7 +2,6 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
-import io.capstan.core.feed.FeedRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +21,7 @@ public final class GuaranteeCard {
         lines.add(line("partition", text.partition()));
         lines.add(line("normally", text.normally()));
         lines.add(line("transaction", text.transaction()));
-        lines.add(line("feed", FeedRules.cardText(guarantees.policy())));
+        lines.add(line("feed", FeedSupport.cardText(guarantees.policy())));
         for (CardText.Line more : text.more()) lines.add(line(more.label(), more.text()));
         return String.join("\n", lines);
     }

@@ -4,9 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ReadPosition;
-import io.capstan.core.feed.FeedRules;
 import io.capstan.core.feed.FeedSpans;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPage;
@@ -63,7 +63,7 @@ final class ShardFeed {
 
     /// Why the replica does not take the poll; empty if it does.
     static Optional<Outcome> refusal(ReplicaSlot<?> slot, FeedPoll poll, CurrentTime now) {
-        Optional<String> obstacle = FeedRules.obstacle(slot.policy());
+        Optional<String> obstacle = FeedSupport.obstacle(slot.policy());
         if (obstacle.isPresent())
             return refused(ErrorCode.FEED_UNSUPPORTED, "the table has no feed: " + obstacle.get());
         if (slot.store.mergesConcurrentWrites()) return LeaderlessFeed.refusal(slot, poll);

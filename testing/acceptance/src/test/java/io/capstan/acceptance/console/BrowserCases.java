@@ -22,10 +22,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every page of the console in Chromium. Only the first test uses the mouse.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class BrowserCases {
     private static final String MARKUP = "<img src=x id=injected>'\"&amp;";
 
@@ -212,7 +216,9 @@ abstract class BrowserCases {
         inspectOnAllScreens("keyspace");
     }
 
+    /// It comes last: from then on the nodes look for sagas, so the cluster is never quite idle.
     @Test
+    @Order(Integer.MAX_VALUE)
     void theTimelineOfASagaShowsAttemptsAndResultsAsText() throws IOException {
         var echo = SagaAction.sql("capstan", SqlStatement.of("SELECT $1::text AS echo", MARKUP));
         var refused = SagaAction.sql("capstan", SqlStatement.of("SELECT 1").expectingRows(2));

@@ -38,22 +38,28 @@ final class Conversions {
     private static final long PAUSE_NANOS = 150_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+    /// Each policy names all options that another one of its protocol changes.
     private static final List<String> LINEARIZABLE =
             List.of(
                     "replication=raft,consistency=linearizable",
                     "replication=raft,consistency=linearizable,partitioning=range",
                     "replication=paxos,consistency=linearizable",
                     "replication=primary_backup,ack=sync,consistency=linearizable",
-                    "replication=quorum,conflict=lww,consistency=linearizable",
-                    "replication=quorum,conflict=lww,consistency=linearizable,conditional=on");
+                    "replication=quorum,conflict=lww,consistency=linearizable,"
+                            + "sloppy=off,conditional=off,read_quorum=majority,write_quorum=majority",
+                    "replication=quorum,conflict=lww,consistency=linearizable,"
+                            + "conditional=on,sloppy=off,read_quorum=majority,write_quorum=majority");
 
     private static final List<String> ANY =
             List.of(
                     "replication=raft,consistency=linearizable",
                     "replication=paxos,consistency=linearizable,partitioning=range",
-                    "replication=quorum,conflict=lww,consistency=eventual",
-                    "replication=quorum,conflict=lww,consistency=eventual,read_quorum=one,write_quorum=one",
-                    "replication=quorum,conflict=lww,consistency=eventual,sloppy=on",
+                    "replication=quorum,conflict=lww,consistency=eventual,"
+                            + "sloppy=off,conditional=off,read_quorum=majority,write_quorum=majority",
+                    "replication=quorum,conflict=lww,consistency=eventual,"
+                            + "read_quorum=one,write_quorum=one,sloppy=off,conditional=off",
+                    "replication=quorum,conflict=lww,consistency=eventual,"
+                            + "sloppy=on,conditional=off,read_quorum=majority,write_quorum=majority",
                     "replication=multi_primary,conflict=lww,consistency=eventual");
 
     private final ExternalWorkload.Run run;
@@ -136,11 +142,6 @@ final class Conversions {
         SortedMap<String, String> options = CampaignOverrides.parseOptions(random.pick(policies));
         if (options.putIfAbsent("partitioning", "hash") == null)
             options.put("shards", Integer.toString(1 + random.below(3)));
-        if ("quorum".equals(options.get("replication"))) {
-            for (String name : List.of("sloppy", "conditional")) options.putIfAbsent(name, "off");
-            for (String name : List.of("read_quorum", "write_quorum"))
-                options.putIfAbsent(name, "majority");
-        }
         return options;
     }
 

@@ -1,8 +1,8 @@
 package io.capstan.node.control.copy;
 
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.feed.FeedRules;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class CopyableTables {
         Optional<String> why =
                 hasDirectory
                         ? Optional.of("which would drop its directory")
-                        : FeedRules.obstacle(table.policy())
+                        : FeedSupport.obstacle(table.policy())
                                 .map(reason -> "and the table has no feed to copy from: " + reason);
         return why.map(reason ->
                 new Outcome.Refused(
