@@ -1,6 +1,5 @@
 package io.capstan.client.net;
 
-import io.capstan.client.ClientCore;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
 import io.capstan.client.PortSession;
