@@ -87,7 +87,25 @@ public enum Feature {
     MEMORY_TABLES(10),
 
     /// Refusals that say when to retry, and the settings that limit users and tables.
-    OVERLOAD_PROTECTION(10);
+    OVERLOAD_PROTECTION(10),
+
+    /// Scans that go backwards, or carry a program that the shard runs on its rows.
+    ROW_PROGRAMS(11),
+
+    /// The statistics of SQL's tables.
+    SQL_STATISTICS(11),
+
+    /// Sorted blocks of rows that a shard takes without a transaction.
+    INGESTS(11),
+
+    /// SQL indexes that are written but not yet read. An older node would read them.
+    CONCURRENT_INDEXES(11),
+
+    /// The writes of a large transaction, which wait at their shards for its commit.
+    STAGED_WRITES(11),
+
+    /// Locks that carry the versions which other rows must have.
+    LOCKS_WITH_CHECKS(11);
 
     private final int since;
 
