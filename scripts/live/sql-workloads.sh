@@ -13,7 +13,7 @@ results() { # URL FOLDER
     mkdir "$2"
     for number in $(seq 22); do
         started=${EPOCHREALTIME/./}
-        analytic_query "$number" | run_sql "$1" >"$2/query-$number"
+        named_query "$workloads/analytic/queries.sql" "$number" | run_sql "$1" >"$2/query-$number"
         printf '%s:%d ' "$number" $(((${EPOCHREALTIME/./} - started) / 1000))
     done
     echo ms

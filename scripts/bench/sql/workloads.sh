@@ -1,7 +1,8 @@
-# Sourced after live/cluster.sh: the workloads `analytic` and `orders` of this folder. Gives all of postgres.sh, and
+# Sourced after live/cluster.sh: the workloads `analytic`, `orders` and `large` of this folder. Gives all of postgres.sh, and
 #   generate WORKLOAD SIZE          has PostgreSQL draw the rows, and keeps them in files
 #   load WORKLOAD URL               creates the tables, and loads those files
-#   analytic_query NUMBER           prints one of the 22 queries
+#   query_names FILE                prints the first word of the comment before each query
+#   named_query FILE NAME           prints that query
 #   enter_orders URL SIZE OPTION... runs the five transactions with pgbench
 #   check_orders URL                fails if the tables contradict each other
 
@@ -33,8 +34,12 @@ load() {
     run_sql "$2" -f "$workloads/$1/indexes.sql" -c 'vacuum analyze'
 }
 
-analytic_query() {
-    sed -n "/^-- $1 /,/;\$/p" "$workloads/analytic/queries.sql"
+query_names() {
+    awk 'name && /^[^-]/ { print name } { name = /^-- / ? $2 : "" }' "$1"
+}
+
+named_query() {
+    sed -n "/^-- $2 /,/;\$/p" "$1"
 }
 
 enter_orders() {

@@ -1,0 +1,1 @@
+-- The queries read every row, so the primary keys are all that they need.

@@ -1,0 +1,102 @@
+# Sourced by ../beside-postgres.sh: what it compares. Each WORK has three functions, which read the caller's `scale`:
+#   prepare_WORK URL            loads its tables
+#   measure_WORK URL SECONDS    prints lines of a name, a unit and a figure, between tabs
+#   check_WORK URL              fails if the work has left wrong rows
+# Transactions come from 16 clients with prepared statements. A query comes from one, and must give PostgreSQL's rows.
+
+. "$root/scripts/bench/sql/workloads.sh"
+all_works='load select-only tpcb-like sysbench orders large analytic'
+
+rate_of() { # NAME, with pgbench's report as input
+    awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }'
+}
+
+# Runs the named statements of a file in turn, and again until a third of the seconds has passed. The first system to answer
+# a statement, which is PostgreSQL, sets the rows that it must give.
+time_queries() { # WORK URL SECONDS FILE
+    local name expected until=$((SECONDS + $3 / 3))
+    while :; do
+        for name in $(query_names "$4"); do
+            named_query "$4" "$name" | run_sql "$2" -c '\timing on' -o "$work/rows" -f - |
+                awk -v name="$1 $name" '/^Time:/ { printf "%s\tms\t%s\n", name, $2 }'
+            expected=$work/expected-$1-$name
+            [ -e "$expected" ] || cp "$work/rows" "$expected"
+            cmp -s "$work/rows" "$expected" || fail "$1 $name: the rows differ from PostgreSQL's" >&2
+        done >"$work/times"
+        ((SECONDS < until)) || break
+    done
+    cat "$work/times"
+}
+
+# load: `pgbench -i`, with 100,000 accounts for each unit of the scale.
+prepare_load() { :; }
+
+measure_load() {
+    pgbench -i -q -s "$scale" "$1" 2>&1 | awk '/^done in/ { printf "pgbench -i\tms\t%.0f\n", $3 * 1000; found = 1 } END { exit !found }'
+}
+
+check_load() {
+    [ "$(query "$1" 'select count(*) from pgbench_accounts')" = $((scale * 100000)) ] || fail "accounts are missing"
+}
+
+# select-only and tpcb-like: pgbench's own scripts.
+prepare_accounts() {
+    query "$1" 'select from pgbench_branches' >/dev/null 2>&1 || measure_load "$1" >/dev/null
+}
+
+run_builtin() { # SCRIPT URL SECONDS
+    pgbench -n -c 16 -M prepared --max-tries 100 -b "$1" -T "$3" "$2" | rate_of "$1"
+}
+
+prepare_select-only() { prepare_accounts "$1"; }
+measure_select-only() { run_builtin select-only "$@"; }
+check_select-only() { check_load "$1"; }
+
+prepare_tpcb-like() { prepare_accounts "$1"; }
+measure_tpcb-like() { run_builtin tpcb-like "$@"; }
+check_tpcb-like() { check_balances "$1"; }
+
+# sysbench: its read-write mix, on one table with 10,000 rows for each unit of the scale.
+run_sysbench() { # URL ARGUMENT...
+    local address=${1#*@}
+    address=${address%/*}
+    sysbench oltp_read_write --db-driver=pgsql --pgsql-host="${address%:*}" --pgsql-port="${address#*:}" --pgsql-user=capstan \
+        --pgsql-db="${1##*/}" --table-size=$((scale * 10000)) "${@:2}"
+}
+
+prepare_sysbench() { run_sysbench "$1" prepare >/dev/null; }
+
+measure_sysbench() {
+    run_sysbench "$1" --threads=16 --time="$2" run | sed -n 's/^ *transactions:.*(\([0-9.]*\) per.*/tps = \1/p' | rate_of sysbench
+}
+
+check_sysbench() {
+    [ "$(query "$1" 'select count(*) from sbtest1')" = $((scale * 10000)) ] || fail "sysbench's table has lost or gained rows"
+}
+
+# orders: order entry in the shape of TPC-C, with a depot for each unit of the scale.
+prepare_orders() {
+    [ -d "$work/orders" ] || generate orders "$scale"
+    load orders "$1"
+}
+
+measure_orders() { enter_orders "$1" "$scale" -c 16 -T "$2" | rate_of 'order entry'; }
+# Its check is that of workloads.sh.
+
+# large: a filter with a sum, a join, and DISTINCT, over 100,000 rows for each unit of the scale.
+prepare_large() {
+    [ -d "$work/large" ] || generate large $((scale * 100000))
+    load large "$1"
+}
+
+measure_large() { time_queries large "$1" "$2" "$workloads/large/queries.sql"; }
+check_large() { :; }
+
+# analytic: 22 queries in the shape of TPC-H's, at a hundredth of the scale.
+prepare_analytic() {
+    [ -d "$work/analytic" ] || generate analytic $((scale * 10))
+    load analytic "$1"
+}
+
+measure_analytic() { time_queries analytic "$1" "$2" "$workloads/analytic/queries.sql"; }
+check_analytic() { :; }
