@@ -1,5 +1,6 @@
 package io.capstan.sql.api;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a statement. Other statements may run between two of its rows. It ends with its
@@ -9,6 +10,16 @@ public interface Portal {
     /// [SqlSession#sync] follows at once. If it is also the first statement of an implicit
     /// transaction, it may commit before it returns a row, and so retry a commit that fails.
     void markLastBeforeSync();
+
+    /// Offers the run of a [PreparedStatement#isShort] statement, before the first [#next]. Never
+    /// waits. `then` is called once, on the event loop, perhaps before this returns; until then the
+    /// session gets no other call.
+    ///
+    /// After [Offer#COMPLETED], nothing of this portal waits, nor do [PreparedStatement#columns]
+    /// and, after [#markLastBeforeSync], [SqlSession#sync]. A failure is thrown by [#next].
+    default void offer(Consumer<Offer> then) {
+        then.accept(Offer.DECLINED);
+    }
 
     /// Returns the next row, or null after the last. The first call runs the statement, whether or
     /// not it has a result set.

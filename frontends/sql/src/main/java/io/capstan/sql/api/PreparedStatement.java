@@ -19,6 +19,12 @@ public interface PreparedStatement {
         return columns().isPresent();
     }
 
+    /// Whether its portals are worth a [Portal#offer]. If so, [#bind] and [#returnsRows] never
+    /// wait, nor does reading its parameters or printing its results. Never waits itself.
+    default boolean isShort() {
+        return false;
+    }
+
     /// Gives each parameter a value of its type. Nothing runs until [Portal#next].
     Portal bind(@Nullable Object[] parameters);
 }

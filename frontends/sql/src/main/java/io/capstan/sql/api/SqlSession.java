@@ -5,6 +5,8 @@ import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The state of one connection: settings, prepared statements and the current transaction.
 ///
@@ -13,6 +15,14 @@ import java.util.Optional;
 public interface SqlSession {
     /// Parses any number of statements. A syntax error in one of them fails the whole call.
     List<ParsedStatement> parse(String text);
+
+    /// Does what [#parse] and [ParsedStatement#prepare] do, if the text is one statement and that
+    /// takes neither a wait nor long. Else returns null, without any effect. Null `parameterOids`
+    /// stand for [ParsedStatement#prepareOnce].
+    default @Nullable PreparedStatement prepareShort(
+            String text, @Nullable List<Integer> parameterOids) {
+        return null;
+    }
 
     /// The named statements, in a map that the protocol may change. It shares them with `PREPARE`,
     /// `EXECUTE`, `DEALLOCATE` and `DISCARD`.
@@ -28,6 +38,11 @@ public interface SqlSession {
 
     /// Commits the implicit transaction, if one is open.
     void sync();
+
+    /// Offers the next [#sync], by the rules of [Portal#offer]. A failure is thrown by [#sync].
+    default void offerSync(Consumer<Offer> then) {
+        then.accept(Offer.DECLINED);
+    }
 
     /// Rolls back the implicit transaction, or marks the block as failed. The protocol calls it for
     /// every error that it reports, whether the engine or the protocol found it.
@@ -47,6 +62,16 @@ public interface SqlSession {
     /// How long the client may now stay silent before its connection is closed; 0 means no limit.
     /// This is `idle_in_transaction_session_timeout` in a block, otherwise `idle_session_timeout`.
     long idleTimeoutMillis();
+
+    /// `statement_timeout`, which also limits the wait for a thread; 0 means no limit.
+    default long statementTimeoutMillis() {
+        return 0;
+    }
+
+    /// Whether other sessions may be waiting for this one. False only if it holds no lock.
+    default boolean mayHoldLocks() {
+        return transactionStatus() != TransactionStatus.IDLE;
+    }
 
     /// Rolls back what is open.
     void close();

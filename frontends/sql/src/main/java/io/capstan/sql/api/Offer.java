@@ -1,0 +1,12 @@
+package io.capstan.sql.api;
+
+/// How the engine answers when a protocol offers it a step on the node's event loop.
+///
+/// An offer only prepares the step. The ordinary call always follows, so a protocol has the same
+/// code on both paths.
+public enum Offer {
+    /// The ordinary call now returns or throws without waiting, so it can be made on the loop.
+    COMPLETED,
+    /// Nothing has happened that a client could notice. The ordinary call may wait.
+    DECLINED
+}
