@@ -9,12 +9,12 @@ import io.capstan.core.time.CurrentTime;
 @FunctionalInterface
 public interface AdmissionGate {
 
-    /// Must lead to exactly one call of [RequestDispatcher#admit] or [RequestDispatcher#shed], in
-    /// this turn or a later one. A client may repeat a request that is still in progress.
+    /// Must lead to exactly one call of [ClientRequests#admit] or [ClientRequests#shed], in this
+    /// turn or a later one. A client may repeat a request that is still in progress.
     void entered(EnteringRequest entering, CurrentTime now);
 
     /// A request that another node relays has arrived. If this returns true, the gate has taken it,
-    /// and passes it to [RequestDispatcher#admitRelayed] or refuses it.
+    /// and passes it to [ReplicaRequests#offer] or refuses it.
     default boolean holdsRelayed(Request request, CurrentTime now) {
         return false;
     }

@@ -125,7 +125,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             }
         }
         received.clear();
-        requests.enterLocalRequests();
+        requests.ofClients().enterLocalRequests();
     }
 
     /// For a node that does not serve: refuses the collected requests of clients, says to which
@@ -144,7 +144,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             }
         }
         received.clear();
-        requests.rejectLocalRequests(why);
+        requests.ofClients().rejectLocalRequests(why);
     }
 
     /// A message of a removed node is outdated, whatever it says: it was true of another cluster.
@@ -196,10 +196,10 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                             NodeEntryCodec.INSTANCE.decode(envelope.body()), self, catalog);
             }
             case Envelope.STATISTICS -> {
-                if (ofNode) requests.statisticsReceived(from, envelope);
+                if (ofNode) requests.ofNode().statisticsReceived(from, envelope);
             }
             case Envelope.SESSION_KEY, Envelope.VOTER_ANSWER, Envelope.ROSTER ->
-                    requests.attestationReceived(from, envelope);
+                    requests.ofReplicas().attestationReceived(from, envelope);
             case Envelope.SYSTEM_GROUP -> lookup.received(from, envelope.body());
             default -> observer.frameRefused(from, "unknown message kind " + envelope.kind());
         }
@@ -234,7 +234,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         if (!request.origin().equals(from))
             throw new MalformedDataException(
                     "a request of " + request.origin() + " came from " + from);
-        requests.requestReceived(request, envelope);
+        requests.ofClients().received(request, envelope);
     }
 
     private void toReplica(NodeId from, Envelope envelope) {
@@ -244,7 +244,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             return;
         }
         slot.actor.epoch = Math.max(slot.actor.epoch, envelope.epoch());
-        requests.diskReported(from, envelope.remainingMillis() == Envelope.DISK_FULL);
+        requests.ofReplicas().diskReported(from, envelope.remainingMillis() == Envelope.DISK_FULL);
         deliverTo(slot.actor, new ActorAddress(from, envelope.shard(), envelope.from()), envelope);
     }
 

@@ -106,7 +106,7 @@ public final class Participants implements HostPart {
     private boolean tick(ReplicaSlot<?> slot) {
         boolean drains = slot.tickDrain();
         boolean hasTransactions = slot.participant().tick() || drains;
-        return slot.delayedAnswers().tick(requests) || hasTransactions;
+        return slot.delayedAnswers().tick(requests.ofReplicas()) || hasTransactions;
     }
 
     private final class SlotContext implements ParticipantContext, DelayedAnswers.Context {
@@ -145,7 +145,7 @@ public final class Participants implements HostPart {
 
         @Override
         public void answer(Request request, Outcome outcome) {
-            slot.answer(request.id(), outcome, requests);
+            slot.answer(request.id(), outcome, requests.ofReplicas());
         }
 
         @Override

@@ -213,7 +213,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         storeWriter.forget(slot);
         timers.cancelAll(slot.actor.address);
         requests.router().leaderChanged(slot.shard(), NodeId.NONE);
-        slot.answerAll(outcome, requests);
+        slot.answerAll(outcome, requests.ofReplicas());
     }
 
     /// The replica of this actor; null for the node's own actors, and for replicas that are closed.

@@ -179,7 +179,7 @@ final class CatalogSync implements HostPart {
                 steps(
                         catalog.runningPolicyChanges().stream().filter(policies::hasCompleted),
                         Stream.concat(
-                                fences.drained(now, requests).stream(),
+                                fences.drained(now, requests.ofReplicas()).stream(),
                                 catalog.copies().running().stream()
                                         .filter(copy -> copy.stage() == TableCopy.Stage.COPYING)));
         events.publishCatalog(

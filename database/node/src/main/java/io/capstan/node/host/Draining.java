@@ -14,7 +14,7 @@ record Draining(
         ResourceMonitor resources,
         Replicas replicas) {
     void start() {
-        requests.refuseNewClients();
+        requests.ofClients().refuseNewClients();
         resources.stopLeading();
     }
 

@@ -2,8 +2,8 @@ package io.capstan.node.host;
 
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
+import io.capstan.node.dispatch.ClientRequests;
 import io.capstan.node.dispatch.LocalRequests;
-import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.OutgoingFrames;
 
@@ -13,7 +13,7 @@ record FrameSender(
         OutgoingFrames outgoing,
         IncomingFrames incoming,
         LocalRequests local,
-        RequestDispatcher requests)
+        ClientRequests requests)
         implements HostPart {
     /// Changed grants take effect first, because a frame may acknowledge them.
     @Override

@@ -19,7 +19,7 @@ record HandshakeRound(
         handshakes.advance();
         // The network needs the address of a new peer before a frame is sent to it.
         catalogSync.reportNodes();
-        requests.updateAccess();
+        requests.ofClients().updateAccess();
     }
 
     @Override

@@ -90,24 +90,24 @@ public final class Host {
             StartOptions start) {
         HostWiring wiring =
                 new HostWiring(options, initialCluster, ports, observer, program, start);
-        id = wiring.id();
-        cluster = wiring.cluster();
-        clusterVersion = wiring.clusterVersion();
-        lifecycle = wiring.lifecycle();
-        inputs = wiring.inputs();
+        id = wiring.base.self;
+        cluster = wiring.base.identity.cluster();
+        clusterVersion = wiring.storage.versions;
+        lifecycle = wiring.lifecycle;
+        inputs = wiring.inputs;
         fileSyncs = wiring.fileSyncs();
         handshakes = wiring.handshakes();
         servingParts = wiring.servingParts();
         rejection = wiring.rejection();
-        requests = wiring.requests();
-        requestPort = wiring.requestPort();
-        overload = wiring.overload();
+        requests = wiring.dispatch.requests;
+        requestPort = wiring.base.local;
+        overload = wiring.dispatch.overload;
         join = wiring.joinProgress();
         draining = wiring.draining();
         status = wiring.status();
         metrics = wiring.metrics();
-        statistics = wiring.statistics();
-        catalog = wiring.catalog();
+        statistics = wiring.dispatch.statistics.local();
+        catalog = wiring.base.catalog;
         balance = wiring.balance();
         wiring.recover();
     }
@@ -250,19 +250,19 @@ public final class Host {
 
     /// Makes the node secure. Call it before the first turn.
     public void restrictClients(AccessControl access) {
-        requests.restrictClients(access);
+        requests.ofClients().restrictClients(access);
     }
 
     /// `receiver` gets the requests about sagas, must not block, and calls [#answer] for each. Call
     /// it before the first turn.
     public void passSagaRequestsTo(Consumer<Request> receiver) {
-        requests.passSagaRequestsTo(receiver);
+        requests.ofNode().passSagaRequestsTo(receiver);
     }
 
     /// Answers a request that was passed on; call it between turns.
     public void answer(RequestId id, Outcome outcome) {
         if (!lifecycle.isServing()) return;
-        requests.nodeActorAnswered(new ActorOutbox.Reply(id, outcome));
+        requests.ofNode().answered(new ActorOutbox.Reply(id, outcome));
         hasUnsentAnswers = true;
     }
 }

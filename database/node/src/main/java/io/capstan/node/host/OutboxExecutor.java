@@ -120,7 +120,7 @@ final class OutboxExecutor {
             if (!log.holdUntilDurable(slot, send)) queueMessage(slot, send);
         for (Request request : out.calls) requests.callFromActor(slot, request);
         if (replica == null) {
-            for (ActorOutbox.Reply reply : out.replies) requests.nodeActorAnswered(reply);
+            for (ActorOutbox.Reply reply : out.replies) requests.ofNode().answered(reply);
         } else {
             for (ActorOutbox.Fetch fetch : out.fetches) if (!fetch(slot, replica, fetch)) return;
             for (ActorOutbox.InstallChunk install : out.installs)
@@ -133,7 +133,7 @@ final class OutboxExecutor {
                 replica.forgetWrittenKeys(out.forgottenKeys, store.nextBatch());
             store.enqueue(replica);
             for (ActorOutbox.Reply reply : out.replies)
-                replica.answer(reply.id(), reply.outcome(), requests);
+                replica.answer(reply.id(), reply.outcome(), requests.ofReplicas());
             replica.queueQueries();
         }
         out.clear();

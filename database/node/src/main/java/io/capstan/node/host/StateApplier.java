@@ -3,7 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.dispatch.ReplicaEvents;
-import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.node.dispatch.ReplicaRequests;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -17,7 +17,7 @@ final class StateApplier implements HostPart {
     private final StoreWriter store;
     private final LogWriter log;
     private final Replicas replicas;
-    private final RequestDispatcher requests;
+    private final ReplicaRequests requests;
     private final ReplicaEvents events;
     private final VersionGc versionGc;
     private final RequestExpiry expiry;
@@ -29,7 +29,7 @@ final class StateApplier implements HostPart {
             StoreWriter store,
             LogWriter log,
             Replicas replicas,
-            RequestDispatcher requests,
+            ReplicaRequests requests,
             ReplicaEvents events,
             VersionGc versionGc,
             RequestExpiry expiry,

@@ -24,8 +24,10 @@ record AdmissionEffects(
 
     @Override
     public void admit(EnteringRequest work, long waitedNanos) {
-        if (!work.request().origin().isClient()) requests.admitRelayed(work.request());
-        else requests.admit(waitedNanos < MILLI ? work : work.after(waitedNanos / MILLI));
+        if (!work.request().origin().isClient()) requests.ofReplicas().offer(work.request());
+        else
+            requests.ofClients()
+                    .admit(waitedNanos < MILLI ? work : work.after(waitedNanos / MILLI));
     }
 
     @Override
@@ -33,11 +35,12 @@ record AdmissionEffects(
         var cause = new RefusalCounts.Cause(work.request().table(), kind, reason, null);
         Request request = work.request();
         if (kind == LaneKind.RELAYED)
-            requests.replicaAnswered(
-                    request.origin(),
-                    request.id(),
-                    RetryAfter.addTo(refusals.count(cause), retryAfterNanos / MILLI));
-        else requests.shed(work, refusals.count(cause), retryAfterNanos / MILLI);
+            requests.ofReplicas()
+                    .replicaAnswered(
+                            request.origin(),
+                            request.id(),
+                            RetryAfter.addTo(refusals.count(cause), retryAfterNanos / MILLI));
+        else requests.ofClients().shed(work, refusals.count(cause), retryAfterNanos / MILLI);
     }
 
     @Override
@@ -45,7 +48,7 @@ record AdmissionEffects(
             RateLimit limit, EnteringRequest work, LaneKind kind, long retryAfterNanos) {
         var cause =
                 new RefusalCounts.Cause(work.request().table(), kind, ShedReason.RATE_LIMIT, limit);
-        requests.shed(work, refusals.count(cause), retryAfterNanos / MILLI);
+        requests.ofClients().shed(work, refusals.count(cause), retryAfterNanos / MILLI);
     }
 
     @Override

@@ -1,0 +1,187 @@
+package io.capstan.node.dispatch;
+
+import io.capstan.core.actor.Liveness;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.RetryAfter;
+import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.LeaderHint;
+import io.capstan.core.wire.RequestMarks;
+import io.capstan.node.actor.HostObserver;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogCopyReads;
+import io.capstan.node.replica.RequestTracer;
+import io.capstan.node.router.RequestValidator;
+import io.capstan.transaction.coordinator.TransactionCoordinator;
+import java.util.Optional;
+
+/// The one way in for the requests of clients, from a socket or from the request port.
+///
+/// A request passes the [AccessControl], the [AdmissionGate] and the validation, in this order.
+/// Then it goes to the router or to the [NodeRequests]. Access control and gate learn its outcome.
+public final class ClientRequests {
+    private final RequestDispatcher requests;
+    private final LocalRequests local;
+    private final Catalog catalog;
+    private final HostObserver observer;
+    private final RequestTracer tracer;
+    private final CatalogCopyReads catalogCopy;
+    private boolean stopping;
+    private AccessControl access = AccessControl.INSECURE;
+    private AdmissionGate gate = (entering, _) -> admit(entering);
+
+    ClientRequests(
+            RequestDispatcher requests,
+            LocalRequests local,
+            Catalog catalog,
+            HostObserver observer,
+            RequestTracer tracer) {
+        this.requests = requests;
+        this.local = local;
+        this.catalog = catalog;
+        this.observer = observer;
+        this.tracer = tracer;
+        catalogCopy =
+                new CatalogCopyReads(catalog, node -> requests.liveness(node) == Liveness.ALIVE);
+    }
+
+    public void restrictClients(AccessControl control) {
+        access = control;
+    }
+
+    /// Makes changed roles and grants take effect.
+    public void updateAccess() {
+        access.catalogUpdated(catalog);
+    }
+
+    public void admitThrough(AdmissionGate admission) {
+        gate = admission;
+    }
+
+    /// From now on new client requests are refused. Requests in progress continue.
+    public void refuseNewClients() {
+        stopping = true;
+    }
+
+    boolean allowsAttestations(NodeId client, Optional<ClientId> session, TableEntry table) {
+        return access.allowsAttestations(client, session, table);
+    }
+
+    /// A request arrived in this envelope: from a client, or relayed by another node's router.
+    void received(Request request, Envelope envelope) {
+        if (request.origin().isClient())
+            enter(
+                    new EnteringRequest(
+                            request,
+                            envelope.remainingMillis(),
+                            envelope.epoch(),
+                            access.user(request.origin()),
+                            RequestMarks.of(envelope)));
+        else if (!requests.ofNode().takes(request) && !gate.holdsRelayed(request, requests.now()))
+            requests.ofReplicas().offer(request);
+    }
+
+    /// Lets in the requests that the request port has for this turn.
+    void enterLocalRequests() {
+        for (RequestPort.Call call = local.next(); call != null; call = local.next())
+            enter(
+                    new EnteringRequest(
+                            call.request(),
+                            call.remainingMillis(),
+                            LeaderHint.NOT_WANTED,
+                            call.user().isEmpty()
+                                    ? access.user(call.request().origin())
+                                    : call.user(),
+                            new RequestMarks(true, call.isBackground(), call.isRetry())));
+    }
+
+    /// Refuses them instead, because the node does not serve.
+    void rejectLocalRequests(Outcome.Refused why) {
+        for (RequestPort.Call call = local.next(); call != null; call = local.next())
+            requests.send(call.request().origin(), call.request().id(), why);
+    }
+
+    private void enter(EnteringRequest entering) {
+        Request request = entering.request();
+        Optional<Outcome.Refused> denied =
+                stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
+        if (denied.isPresent()) reply(request, denied.get());
+        else gate.entered(entering, requests.now());
+    }
+
+    private Outcome.Refused nodeStopping() {
+        return new Outcome.Refused(
+                ErrorCode.NODE_STOPS,
+                requests.self() + " is shutting down; connect to another node");
+    }
+
+    /// The [AdmissionGate] lets the request in.
+    public void admit(EnteringRequest entering) {
+        Request request = entering.request();
+        if (requests.ofNode().takes(request)) return;
+        Optional<Outcome.Refused> refused =
+                RequestValidator.refusal(request, catalog)
+                        .or(() -> RequestValidator.expiryRefusal(request, requests.now().hybrid()));
+        if (refused.isPresent()) answer(request, refused.get());
+        else if (TransactionCoordinator.coordinates(request))
+            requests.ofNode().toCoordinator(request, tracer::requestRouted);
+        else route(request, entering.remainingMillis(), entering.hintTag());
+    }
+
+    /// The [AdmissionGate] turns the request away. A client that does not read `retryAfterMillis`
+    /// knows no code for overload but `CAP-1103`, and gets that.
+    public void shed(EnteringRequest entering, Outcome.Refused why, long retryAfterMillis) {
+        Request request = entering.request();
+        access.finished(request, why);
+        reply(
+                request,
+                entering.marks().readsRetryAfter()
+                        ? RetryAfter.addTo(why, retryAfterMillis)
+                        : new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
+    }
+
+    private void route(Request request, long remainingMillis, long hintTag) {
+        Optional<Outcome> fromCopy = catalogCopy.answer(request);
+        if (fromCopy.isPresent()) answer(request, fromCopy.get());
+        else
+            requests.router()
+                    .requested(
+                            requests.now(),
+                            tracer.requestRouted(request),
+                            remainingMillis,
+                            hintTag);
+    }
+
+    void answer(Request request, Outcome outcome) {
+        if (request.origin().isClient())
+            gate.finished(request, outcome, requests.now().monotonicNanos(), requests.now());
+        reply(request, outcome);
+    }
+
+    private void reply(Request request, Outcome outcome) {
+        observer.requestAnswered(request, outcome, requests.now().monotonicNanos());
+        requests.ofReplicas().replicaAnswered(request.origin(), request.id(), outcome);
+    }
+
+    /// A poll waits long, and must not bring changes to a user who has lost its grant meanwhile.
+    Outcome permitted(Request request, Outcome outcome) {
+        if (!(request.operation() instanceof FeedPoll) || !request.origin().isClient())
+            return outcome;
+        return outcome instanceof Outcome.Done
+                ? access.refusal(request, catalog).map(Outcome.class::cast).orElse(outcome)
+                : outcome;
+    }
+
+    void finished(Request request, long begunNanos, Outcome outcome) {
+        if (!request.origin().isClient()) return;
+        observer.requestAnswered(request, outcome, begunNanos);
+        access.finished(request, outcome);
+        gate.finished(request, outcome, begunNanos, requests.now());
+    }
+}

@@ -1,0 +1,103 @@
+package io.capstan.node.dispatch;
+
+import io.capstan.core.actor.ActorInput;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.wire.Envelope;
+import io.capstan.node.actor.ActorOutbox;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.replica.WaitingRequests;
+import io.capstan.node.statistics.StatisticsCollector;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// The requests that no single replica answers: the node's statistics, cluster operations, sagas,
+/// and those of the transaction coordinator. They wait here until their outcome is known.
+public final class NodeRequests {
+    private final RequestDispatcher requests;
+    private final NodeActors actors;
+    private final Catalog catalog;
+    private final StatisticsCollector statistics;
+    private final WaitingRequests waiting = new WaitingRequests();
+    private Consumer<Request> sagas = _ -> {};
+
+    NodeRequests(
+            RequestDispatcher requests,
+            NodeActors actors,
+            Catalog catalog,
+            StatisticsCollector statistics) {
+        this.requests = requests;
+        this.actors = actors;
+        this.catalog = catalog;
+        this.statistics = statistics;
+    }
+
+    public void passSagaRequestsTo(Consumer<Request> receiver) {
+        sagas = receiver;
+    }
+
+    /// Takes a request that concerns no shard; false for any other.
+    boolean takes(Request request) {
+        if (request.operation() instanceof AdminOperation.StatisticsRequest wanted) {
+            statistics.answer(
+                    wanted,
+                    requests.now(),
+                    outcome -> requests.ofClients().answer(request, outcome));
+            return true;
+        }
+        if (!(request.operation() instanceof AdminOperation.ClusterAdminOperation)) return false;
+        if (!waiting.add(request, requests.now().monotonicNanos(), Long.MAX_VALUE)) return true;
+        if (request.operation() instanceof AdminOperation.SagaRequest) toSagas(request);
+        else actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
+        return true;
+    }
+
+    private void toSagas(Request request) {
+        catalog.versionRefusal(Feature.SAGAS, "a saga")
+                .ifPresentOrElse(
+                        why -> answered(new ActorOutbox.Reply(request.id(), why)),
+                        () -> sagas.accept(request));
+    }
+
+    void toCoordinator(Request request, UnaryOperator<Request> traced) {
+        if (waiting.isFull())
+            requests.ofClients()
+                    .answer(
+                            request,
+                            new Outcome.Refused(
+                                    ErrorCode.OVERLOADED,
+                                    requests.self()
+                                            + " coordinates "
+                                            + waiting.size()
+                                            + " requests; try again later"));
+        else if (waiting.add(request, requests.now().monotonicNanos(), Long.MAX_VALUE))
+            actors.coordinatorSlot.offer(new ActorInput.RequestReceived<>(traced.apply(request)));
+    }
+
+    void statisticsReceived(NodeId from, Envelope envelope) {
+        statistics.received(from, envelope.body(), requests.now());
+    }
+
+    /// An actor of the node itself answers a request that it was given.
+    public void answered(ActorOutbox.Reply reply) {
+        WaitingRequests.WaitingRequest entry = waiting.remove(reply.id());
+        if (entry == null) return;
+        requests.finished(entry.request, entry.startNanos, reply.outcome());
+        for (NodeId origin : entry.origins) requests.deliver(origin, reply.id(), reply.outcome());
+    }
+
+    boolean contains(RequestId id) {
+        return waiting.contains(id);
+    }
+
+    /// Removes the expired requests; returns whether any still wait.
+    boolean sweep() {
+        waiting.forgetExpired(requests.now().monotonicNanos());
+        return !waiting.isEmpty();
+    }
+}

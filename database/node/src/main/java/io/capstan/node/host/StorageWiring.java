@@ -1,0 +1,106 @@
+package io.capstan.node.host;
+
+import io.capstan.core.keys.PublicKeys;
+import io.capstan.node.catalog.BootstrapRows;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogFile;
+import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.keys.NodeKeys;
+import io.capstan.node.replica.LogWriter;
+import io.capstan.node.replica.MemoryTables;
+import io.capstan.node.replica.ReplicaFactory;
+import io.capstan.node.replica.Replicas;
+import io.capstan.node.replica.SnapshotTransfers;
+import io.capstan.node.replica.StoreWriter;
+import io.capstan.node.replica.VersionGc;
+import io.capstan.node.router.CachedLocalities;
+import io.capstan.node.version.ClusterVersionTracker;
+import io.capstan.storage.log.NodeLog;
+import io.capstan.storage.shard.RowCache;
+import java.util.function.Consumer;
+
+/// The second step of the [HostWiring]: what the node keeps in its data folder, which is the log,
+/// the store, the copy of the catalog, the cluster's version and its keys, and the replicas.
+final class StorageWiring {
+    final LogWriter log;
+    final MemoryTables memory;
+    final StoreWriter store;
+    final RowCache rows;
+    final SnapshotTransfers snapshots;
+    final VersionGc versionGc;
+    final CatalogFile file;
+    final MemberVersions members = new MemberVersions();
+    final ClusterVersionTracker versions;
+    final NodeKeys keys;
+    final Replicas replicas;
+    final ResourceMonitor resources;
+
+    StorageWiring(BaseWiring base, Consumer<PublicKeys> publishKeys) {
+        HostOptions options = base.options;
+        Ports ports = base.ports;
+        Catalog catalog = base.catalog;
+        NodeLog nodeLog = NodeLog.recover(ports.disk(), options.log()).log();
+        log = new LogWriter(nodeLog, base.tickets, base.tracer, options.diskStallAfter().toNanos());
+        memory =
+                new MemoryTables(
+                        options.memoryTableBytes(),
+                        options.replication().snapshotChunkBytes(),
+                        this::activeVersion);
+        store =
+                new StoreWriter(
+                        ports.store(),
+                        nodeLog,
+                        this::activeVersion,
+                        options.flushAfterBytes(),
+                        memory);
+        rows = new RowCache(options.rowCacheBytes());
+        snapshots =
+                new SnapshotTransfers(
+                        ports.store(),
+                        rows,
+                        store,
+                        log,
+                        options.replication().snapshotChunkBytes());
+        versionGc = new VersionGc(store, catalog, this::activeVersion);
+        file = new CatalogFile(ports.disk(), this::activeVersion);
+        catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
+        file.load(catalog);
+        versions =
+                new ClusterVersionTracker(
+                        base.self,
+                        base.program.supported(),
+                        catalog,
+                        members,
+                        ports.disk(),
+                        ports.store());
+        keys = new NodeKeys(catalog, ports.disk(), ports.entropy(), publishKeys);
+        replicas =
+                new Replicas(
+                        base.self,
+                        catalog,
+                        log,
+                        ports.store(),
+                        rows,
+                        store,
+                        new ReplicaFactory(
+                                base.self,
+                                nodeLog,
+                                base.random.stream("replicas"),
+                                options.replication(),
+                                base.tickets,
+                                base.timers,
+                                base.runQueue,
+                                versions,
+                                new CachedLocalities(catalog),
+                                keys.keyring()),
+                        snapshots,
+                        base.outdated,
+                        base.observer);
+        resources = new ResourceMonitor(log, store, replicas, base.observer);
+    }
+
+    /// For the objects that are created before [#versions].
+    private int activeVersion() {
+        return versions.active();
+    }
+}
