@@ -7,6 +7,8 @@ package io.capstan.sql.api;
 public enum Offer {
     /// The ordinary call now returns or throws without waiting, so it can be made on the loop.
     COMPLETED,
+    /// An answer of the cluster has arrived. The protocol makes the same offer again.
+    AGAIN,
     /// Nothing has happened that a client could notice. The ordinary call may wait.
     DECLINED
 }

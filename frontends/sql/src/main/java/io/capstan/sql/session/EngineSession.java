@@ -68,6 +68,19 @@ final class EngineSession implements SqlSession {
     }
 
     @Override
+    public long statementTimeoutMillis() {
+        return context.settings().parsed().statementTimeoutMillis();
+    }
+
+    @Override
+    public boolean mayHoldLocks() {
+        TransactionState state = context.state();
+        return state.started() != null
+                || !state.tableLocks().isEmpty()
+                || !state.advisoryLocks().isEmpty();
+    }
+
+    @Override
     public void closeCursor(String name) {
         if (context.state().cursors().isDeclared(name)) context.state().cursors().close(name);
     }

@@ -69,6 +69,10 @@ public final class AdvisoryLocks {
         return token.longAt(0);
     }
 
+    public boolean isEmpty() {
+        return held.isEmpty();
+    }
+
     /// Before a lock is taken again: whether another session has taken it meanwhile, and this one
     /// has not been told yet. A lock that became free and that nobody took is restored.
     public boolean discoverLoss(Bytes name) {
