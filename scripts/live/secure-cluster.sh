@@ -38,6 +38,8 @@ await_readiness
 
 on 1 user create ann
 on 1 grant read --table orders --to ann
+says 'lacks the privilege' on 1 table alter orders --shards 2 --user ann
+says altered on 1 table alter orders --shards 2 # an online copy, which keeps the grants
 says apples on 4 kv get 1 --table orders --user ann
 says 'lacks the privilege write' on 1 kv put 1 pears --table orders --user ann
 CAPSTAN_PASSWORD=wrong says 'wrong password' on 1 table list --user ann

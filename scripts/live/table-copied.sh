@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A table changes from Raft to quorum replication and back while a client writes through one handle. Then a copy is
 # paused and cancelled, and another one waits for a killed node. No acknowledged write may be lost. It prints the
-# writers' longest pause in each phase.
+# writers' longest pause in each phase. At last a table is saved across its switch, and dropped during a copy.
 #   scripts/live/table-copied.sh
 # The last line is `N passed, N failed`.
 set -u
@@ -44,6 +44,10 @@ begin_alter() { # TABLE OPTION...
     [ -n "$job" ] || fail "no job: $(<"$work/alter")"
 }
 
+user_shards() {
+    on 1 shard list --json | grep -vc '"table":"\(system\|sql\.[a-z]*\)"'
+}
+
 begin_cluster
 classpath=$(<"$(current_build)/classpath"):$work/classes
 "$JDK25/bin/javac" -proc:none -cp "$classpath" -d "$work/classes" "$root/scripts/live/clients/CopiedTableClient.java" || fail "no client"
@@ -73,9 +77,10 @@ on 1 job pause "$job" || fail "job $job was not paused"
 [ "$(on 1 table list | grep -c orders)" = 1 ] || fail "the half-filled table is listed"
 on 1 shard list >/dev/null && on 1 status >/dev/null || fail "the cluster cannot be shown during a copy"
 must_refuse "is being copied" table alter orders --version-age 1h
+on 1 backup create "$work/paused" >"$work/backup" 2>&1 || fail "no backup during a copy: $(<"$work/backup")"
 on 1 job cancel "$job" || fail "job $job was not cancelled"
 ! wait "$altering" && grep 'was cancelled' "$work/alter" || fail "the command did not end: $(<"$work/alter")"
-[ "$(on 1 shard list --json | grep -vc '"table":"\(system\|sql\.[a-z]*\)"')" = 4 ] || fail "the half-filled table is left"
+[ "$(user_shards)" = 4 ] || fail "the half-filled table is left"
 report "cancelled"
 
 begin_alter orders --replication multi_primary --conflict lww --partitioning range --consistency read_your_writes
@@ -93,6 +98,24 @@ wait "$writers" || fail "$(<"$work/writers")"
 said "$(tail -n 1 "$work/writers")"
 compare orders "$work/rows" "$work/acked" || fail "orders has lost rows"
 on 1 kv get expiring --table orders --json | grep -qF "$expiry" || fail "a row has lost its expiry"
+
+on 1 backup create "$work/switched" --table orders --rate 500 >"$work/backup" 2>&1 &
+saving=$!
+background+=" $saving"
+alter orders --partitioning hash --shards 2
+wait "$saving" || fail "the backup did not survive the switch: $(<"$work/backup")"
+said "$(grep replaced "$work/backup" || echo 'the backup did not meet the switch')"
+
+begin_alter orders --replication quorum --conflict lww --conditional on
+on 1 table drop orders >/dev/null || fail "the table was not dropped"
+! wait "$altering" || fail "a dropped table was altered: $(<"$work/alter")"
+said "$(tail -n 1 "$work/alter")"
+[ "$(user_shards)" = 0 ] || fail "the copy of a dropped table is left"
+for backup in paused switched; do
+    on 1 backup restore "$work/$backup" --table orders >"$work/backup" 2>&1 || fail "$(<"$work/backup")"
+    compare orders "$work/rows" "$work/acked" || fail "the backup $backup lacks rows"
+    on 1 table drop orders >/dev/null
+done
 
 on 1 table create baskets --replication quorum --conflict siblings --shards 1 >/dev/null
 must_refuse "drop its siblings" table alter baskets --replication raft

@@ -41,7 +41,7 @@ final class ReplacedTables {
     /// What becomes of a request that has waited: it goes to `successor`, or ends with `outcome`.
     record Released(PendingRequest request, Optional<TableId> successor, Outcome outcome) {}
 
-    private final Map<TableId, TableId> successors = new TreeMap<>();
+    private final Map<TableId, TableCopy> copies = new TreeMap<>();
     private final Map<TableId, TableId> predecessors = new TreeMap<>();
     private final Map<PendingRequest, Outcome.Refused> waiting = new LinkedHashMap<>();
     private final Set<TableId> wanted = new TreeSet<>();
@@ -69,6 +69,9 @@ final class ReplacedTables {
     boolean add(PendingRequest pending, Outcome.Refused refusal) {
         latest = pending;
         if (!hasSuccessor(pending)) wanted.addAll(tablesOf(pending));
+        // A table may have been opened from an old catalog after the session had learned its copy.
+        for (TableId table : tablesOf(pending))
+            Optional.ofNullable(copies.get(table)).ifPresent(listener);
         boolean isCertain = OutcomeRules.afterRefusal(pending, refusal) instanceof Outcome.Refused;
         if (isCertain) waiting.put(pending, refusal);
         return isCertain;
@@ -113,8 +116,8 @@ final class ReplacedTables {
 
     private void learn(TableCopy copy) {
         TableId source = copy.source().id();
-        if (copy.stage() != TableCopy.Stage.SWITCHED || successors.containsKey(source)) return;
-        successors.put(source, copy.target().id());
+        if (copy.stage() != TableCopy.Stage.SWITCHED || copies.containsKey(source)) return;
+        copies.put(source, copy);
         predecessors.put(copy.target().id(), source);
         wanted.remove(source);
         listener.accept(copy);
@@ -151,12 +154,12 @@ final class ReplacedTables {
                                 || operation instanceof Command);
         return new Released(
                 pending,
-                Optional.ofNullable(follows ? successors.get(pending.request.table()) : null),
+                Optional.ofNullable(follows ? copies.get(pending.request.table()) : null).map(copy -> copy.target().id()),
                 refusal);
     }
 
     private boolean hasSuccessor(PendingRequest pending) {
-        return tablesOf(pending).stream().anyMatch(successors::containsKey);
+        return tablesOf(pending).stream().anyMatch(copies::containsKey);
     }
 
     private static List<TableId> tablesOf(PendingRequest pending) {

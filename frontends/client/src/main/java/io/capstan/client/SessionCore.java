@@ -33,6 +33,7 @@ public interface SessionCore {
     Session session();
 
     /// The listener hears of a copy that has replaced a table, before any request follows it there.
+    /// It may hear of the same one again.
     @Internal
     void onTableReplaced(Consumer<TableCopy> listener);
 

@@ -7,6 +7,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
+import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
@@ -163,18 +164,35 @@ public final class Snapshot {
                 : Optional.of("the cluster's version was raised");
     }
 
+    /// A table that an online copy has replaced counts as dropped, with `CAP-1301`. The copy has
+    /// other quorums, no old versions, and perhaps another order.
     public RowCursor read(TableEntry table) {
-        return isPointInTime(table)
-                ? new TableCursor(table.name(), table.policy(), start -> page(table, start))
-                : new CurrentRows(client, client.table(table.name())).read();
+        if (isPointInTime(table))
+            return new TableCursor(table.name(), table.policy(), start -> page(table, start));
+        Table current = client.table(table.name());
+        RowCursor rows = new CurrentRows(client, current).read();
+        return () -> {
+            try {
+                return rows.next();
+            } finally {
+                requireSame(table, current);
+            }
+        };
+    }
+
+    private static void requireSame(TableEntry table, Table current) {
+        if (!current.id().equals(table.id()))
+            throw CapstanException.refused(
+                    ErrorCode.UNKNOWN_TABLE, "table " + table.name() + " was replaced");
     }
 
     private CapstanClient.Page page(TableEntry table, Bytes start) {
-        if (inconsistency.isPresent()) return page(table, start, ReadTime.atLeast(time));
         try {
-            return page(table, start, ReadTime.exactly(time));
+            return page(table, start, inconsistency.isPresent() ? ReadTime.atLeast(time) : ReadTime.exactly(time));
         } catch (CapstanException e) {
-            if (!e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
+            if (e.code().equals(Optional.of(ErrorCode.TRANSACTION_CONFLICT)))
+                requireSame(table, client.table(table.name()));
+            if (inconsistency.isPresent() || !e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
             String why =
                     "table "
                             + table.name()

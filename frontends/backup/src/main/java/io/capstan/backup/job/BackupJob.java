@@ -134,7 +134,7 @@ public final class BackupJob {
                                     + " tables with --table",
                             table.name(), e.getMessage());
                 var _ = writer.endLayer();
-                return Optional.of("table " + table.name() + " was dropped");
+                return Optional.of("table " + table.name() + " was dropped or replaced");
             }
         }
         return snapshot.inconsistency();

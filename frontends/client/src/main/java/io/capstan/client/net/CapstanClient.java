@@ -396,20 +396,20 @@ public final class CapstanClient implements AutoCloseable {
         return connection.submit(request).thenApply(CapstanClient::done);
     }
 
-    /// Like [#run], with the receipt.
-    CompletionStage<Response<Outcome.Done>> runWithReceipt(ClientRequest request) {
-        return connection
-                .submit(request)
-                .thenCompose(result -> {
-                    Outcome.Done done = done(result);
-                    Address contact = connection.address(result.contact());
-                    return names.load(done.evidence())
-                            .thenApply(named -> Receipt.of(request, result, done, contact, named))
-                            .thenApply(receipt -> new Response<>(done, receipt));
-                });
+    CompletionStage<RequestResult> submit(ClientRequest request) {
+        return connection.submit(request);
     }
 
-    private static Outcome.Done done(RequestResult result) {
+    /// The request's outcome with its receipt; throws unless it is done.
+    CompletionStage<Response<Outcome.Done>> withReceipt(ClientRequest request, RequestResult result) {
+        Outcome.Done done = done(result);
+        Address contact = connection.address(result.contact());
+        return names.load(done.evidence())
+                .thenApply(named -> Receipt.of(request, result, done, contact, named))
+                .thenApply(receipt -> new Response<>(done, receipt));
+    }
+
+    static Outcome.Done done(RequestResult result) {
         if (result.outcome() instanceof Outcome.Done done) return done;
         throw CapstanException.of(result.outcome());
     }

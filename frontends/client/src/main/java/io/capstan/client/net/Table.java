@@ -2,6 +2,7 @@ package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.Wish;
 import io.capstan.core.Bytes;
@@ -24,6 +25,7 @@ import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -261,28 +263,41 @@ public final class Table {
     }
 
     CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
-        return client.run(request(query, options));
+        return ask(query, options, deadline(options)).thenApply(read -> CapstanClient.done(read.result()));
     }
 
     /// Like [#read], with the receipt.
     CompletionStage<Response<Outcome.Done>> readWithReceipt(Query query, ReadOptions options) {
-        return client.runWithReceipt(request(query, options));
+        return ask(query, options, deadline(options))
+                .thenCompose(read -> client.withReceipt(read.request(), read.result()));
     }
 
     /// Like [#command], with the receipt.
     CompletionStage<Response<Outcome.Done>> commandWithReceipt(Command command) {
-        return client.runWithReceipt(request(command));
+        ClientRequest request = request(command);
+        return client.submit(request).thenCompose(result -> client.withReceipt(request, result));
     }
 
-    private ClientRequest request(Query query, ReadOptions options) {
-        return new ClientRequest(
-                id(),
-                ShardId.NONE,
-                options.levels(defaultLevel()),
-                replicaCount,
-                query,
-                trace,
-                options.deadline().orElse(deadline));
+    private record Read(ClientRequest request, RequestResult result) {}
+
+    /// A read follows its table to a copy, whose default level may be another one. Only then does
+    /// the client learn that level, so it reads again: the old one may be refused, or too weak.
+    private CompletionStage<Read> ask(Query query, ReadOptions options, Duration time) {
+        TableEntry asked = entry();
+        List<Consistency> levels = options.levels(client.defaultLevel(asked));
+        var request =
+                new ClientRequest(asked.id(), ShardId.NONE, levels, replicaCount, query, trace, time);
+        return client.submit(request)
+                .thenCompose(result -> {
+                    if (id().equals(asked.id()) || options.levels(defaultLevel()).equals(levels))
+                        return CompletableFuture.completedFuture(new Read(request, result));
+                    long restMillis = time.minusNanos(result.elapsedNanos()).toMillis();
+                    return ask(query, options, Duration.ofMillis(Math.max(1, restMillis)));
+                });
+    }
+
+    private Duration deadline(ReadOptions options) {
+        return options.deadline().orElse(deadline);
     }
 
     private ClientRequest request(Command command) {
