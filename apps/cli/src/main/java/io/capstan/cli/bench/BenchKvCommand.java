@@ -16,7 +16,6 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
-import io.capstan.core.request.RequestLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,10 +25,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `capstan bench kv`: a closed-loop load of puts, gets or transactions on a running cluster. It
 /// prints one line for each round, table, operation and number of calls in flight.
@@ -55,8 +51,6 @@ final class BenchKvCommand implements Callable<Integer> {
     private static final Duration LONGEST_BY_SECOND = Duration.ofMinutes(10);
 
     private final Terminal terminal;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
 
     @Mixin private ServerOptions server = new ServerOptions();
 
@@ -114,23 +108,7 @@ final class BenchKvCommand implements Callable<Integer> {
                             + " flight (default: ${DEFAULT-VALUE}).")
     private int connections = 1;
 
-    @Option(
-            names = "--value-size",
-            paramLabel = "BYTES",
-            description = "The size of every value (default: ${DEFAULT-VALUE}).")
-    private int valueBytes = 256;
-
-    @Option(
-            names = "--keys",
-            paramLabel = "N",
-            description = "Number of keys, accessed at random (default: ${DEFAULT-VALUE}).")
-    private int keys = 100_000;
-
-    @Option(
-            names = "--rows",
-            paramLabel = "N",
-            description = "Keys that each put writes (default: ${DEFAULT-VALUE}).")
-    private int rows = 1;
+    @Mixin private LoadOptions data = new LoadOptions();
 
     @Option(
             names = "--seed",
@@ -176,7 +154,7 @@ final class BenchKvCommand implements Callable<Integer> {
     private KvLoad.LoadOperation operation(String word) {
         List<KvLoad.LoadOperation> all = List.of(KvLoad.LoadOperation.values());
         for (KvLoad.LoadOperation each : all) if (each.word().equalsIgnoreCase(word)) return each;
-        throw usage(
+        throw server.usage(
                 "--op takes "
                         + all.stream().map(KvLoad.LoadOperation::word).toList()
                         + ", not '"
@@ -185,26 +163,24 @@ final class BenchKvCommand implements Callable<Integer> {
     }
 
     private void check() {
-        if (operations.isEmpty()) throw usage("--op names no operation");
+        if (operations.isEmpty()) throw server.usage("--op names no operation");
         if (operations.stream().map(this::operation).distinct().count() < operations.size())
-            throw usage("--op names an operation twice; use --rounds to repeat it");
+            throw server.usage("--op names an operation twice; use --rounds to repeat it");
         for (String word : operations)
             if (operation(word).isTransaction() && !consistency.isEmpty())
-                throw usage("--consistency does not apply to transactions; omit it");
-        check("--rounds", rounds, MAX_ROUNDS);
-        check("--connections", connections, MAX_CONNECTIONS);
+                throw server.usage("--consistency does not apply to transactions; omit it");
+        data.check("--rounds", rounds, MAX_ROUNDS);
+        data.check("--connections", connections, MAX_CONNECTIONS);
         int most = connections * ClientOptions.WINDOW;
         for (int calls : inFlight)
             if (calls < 1 || calls > most)
-                throw usage(
+                throw server.usage(
                         "--in-flight takes 1 to " + most + " (256 per connection), not " + calls);
-        check("--value-size", valueBytes, RequestLimits.MAX_VALUE_BYTES);
-        check("--keys", keys, KvLoad.MAX_KEYS);
-        check("--rows", rows, KvLoad.MAX_ROWS);
+        data.check();
         Duration counted = duration("--count", count);
-        if (counted.isZero()) throw usage("--count takes a time above zero");
+        if (counted.isZero()) throw server.usage("--count takes a time above zero");
         if (bySecond && counted.compareTo(LONGEST_BY_SECOND) > 0)
-            throw usage("--by-second allows a --count of at most 10m, not " + count);
+            throw server.usage("--by-second allows a --count of at most 10m, not " + count);
         duration("--warm", warm);
         level(Consistency.EVENTUAL);
     }
@@ -214,13 +190,13 @@ final class BenchKvCommand implements Callable<Integer> {
                 operation(word),
                 level(table.policy().consistency()),
                 table.replicaCount(),
-                valueBytes,
-                keys,
+                data.valueBytes,
+                data.keys,
                 duration("--warm", warm),
                 duration("--count", count),
                 bySecond,
                 seed,
-                rows);
+                data.rows);
     }
 
     private Consistency level(Consistency usual) {
@@ -228,13 +204,8 @@ final class BenchKvCommand implements Callable<Integer> {
         return switch (LevelChoice.parseLevel(consistency)) {
             case ParseResult.Value<Consistency>(Consistency named) -> named;
             case ParseResult.Invalid<Consistency>(String message) ->
-                    throw usage("--consistency: " + message);
+                    throw server.usage("--consistency: " + message);
         };
-    }
-
-    private void check(String option, int given, int most) {
-        if (given < 1 || given > most)
-            throw usage(option + " takes 1 to " + most + ", not " + given);
     }
 
     private Duration duration(String option, String text) {
@@ -242,9 +213,10 @@ final class BenchKvCommand implements Callable<Integer> {
                 switch (Durations.parse(text)) {
                     case ParseResult.Value<Duration>(Duration value) -> value;
                     case ParseResult.Invalid<Duration>(String message) ->
-                            throw usage(option + ": " + message);
+                            throw server.usage(option + ": " + message);
                 };
-        if (read.compareTo(LONGEST) > 0) throw usage(option + " takes at most 1h, not " + text);
+        if (read.compareTo(LONGEST) > 0)
+            throw server.usage(option + " takes at most 1h, not " + text);
         return read;
     }
 
@@ -253,7 +225,8 @@ final class BenchKvCommand implements Callable<Integer> {
         for (long pid : serverPids)
             processes.add(
                     ProcessHandle.of(pid)
-                            .orElseThrow(() -> usage("--server-pids: there is no process " + pid)));
+                            .orElseThrow(() ->
+                                    server.usage("--server-pids: there is no process " + pid)));
         return processes;
     }
 
@@ -332,9 +305,5 @@ final class BenchKvCommand implements Callable<Integer> {
     private void announceMeasurement() {
         if (bySecond) terminal.err().println("counting");
         terminal.err().flush();
-    }
-
-    private ParameterException usage(String problem) {
-        return new ParameterException(spec.commandLine(), problem);
     }
 }

@@ -11,7 +11,6 @@ import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
-import io.capstan.core.request.RequestLimits;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -72,23 +71,7 @@ final class BenchRateCommand implements Callable<Integer> {
                     "Client sessions, with 256 calls in flight each (default: ${DEFAULT-VALUE}).")
     private int connections = 64;
 
-    @Option(
-            names = "--value-size",
-            paramLabel = "BYTES",
-            description = "The size of every value (default: ${DEFAULT-VALUE}).")
-    private int valueBytes = 256;
-
-    @Option(
-            names = "--keys",
-            paramLabel = "N",
-            description = "Number of keys, accessed at random (default: ${DEFAULT-VALUE}).")
-    private int keys = 100_000;
-
-    @Option(
-            names = "--rows",
-            paramLabel = "N",
-            description = "Keys that each put writes (default: ${DEFAULT-VALUE}).")
-    private int rows = 1;
+    @Mixin private LoadOptions data = new LoadOptions();
 
     @Option(names = "--by-second", description = "Print every second instead of every phase.")
     private boolean bySecond;
@@ -100,14 +83,12 @@ final class BenchRateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<OpenLoop.Phase> phases = schedule.stream().map(this::phase).toList();
-        check(
-                "the phases' seconds",
+        data.check(
+                "the sum of the phases' seconds",
                 phases.stream().mapToInt(OpenLoop.Phase::seconds).sum(),
                 MAX_SECONDS);
-        check("--connections", connections, MAX_CONNECTIONS);
-        check("--value-size", valueBytes, RequestLimits.MAX_VALUE_BYTES);
-        check("--keys", keys, KvLoad.MAX_KEYS);
-        check("--rows", rows, KvLoad.MAX_ROWS);
+        data.check("--connections", connections, MAX_CONNECTIONS);
+        data.check();
         return server.withClient(
                 terminal, first -> measure(first, bySecond ? OpenLoop.bySecond(phases) : phases));
     }
@@ -120,11 +101,6 @@ final class BenchRateCommand implements Callable<Integer> {
                 Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
     }
 
-    private void check(String what, int given, int most) {
-        if (given < 1 || given > most)
-            throw server.usage(what + " must be 1 to " + most + ", not " + given);
-    }
-
     /// The last session is for the table beside.
     private int measure(CapstanClient first, List<OpenLoop.Phase> phases) {
         Table table = common.openTable(first);
@@ -133,7 +109,7 @@ final class BenchRateCommand implements Callable<Integer> {
         List<CapstanClient> sessions = new ArrayList<>();
         try {
             while (sessions.size() <= connections) sessions.add(server.client());
-            KvBench bench = bench(sessions.subList(0, connections), table, gets, rows);
+            KvBench bench = bench(sessions.subList(0, connections), table, gets, data.rows);
             Optional<KvBench> other =
                     second.map(its -> bench(List.of(sessions.getLast()), its, false, 1));
             Optional<String> problem = gets ? bench.loadKeys() : Optional.empty();
@@ -177,8 +153,8 @@ final class BenchRateCommand implements Callable<Integer> {
                         reads ? KvLoad.LoadOperation.GET : KvLoad.LoadOperation.PUT,
                         table.policy().consistency(),
                         table.replicaCount(),
-                        valueBytes,
-                        keys,
+                        data.valueBytes,
+                        data.keys,
                         Duration.ZERO,
                         Duration.ofSeconds(MAX_SECONDS),
                         false,

@@ -1,7 +1,6 @@
 package io.capstan.server.telemetry;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
@@ -78,18 +77,10 @@ final class RequestMetrics {
     }
 
     void answered(Request request, Outcome outcome, long tookNanos) {
-        if (looksIntoCatalog(request) && outcome instanceof Outcome.Done) return;
         OperationKind kind = OperationKind.of(request.operation());
         timer(kind, level(request), outcome(outcome))
                 .record(Math.max(0, tookNanos), TimeUnit.NANOSECONDS);
         if (outcome instanceof Outcome.Refused refused) rejected(refused.code()).increment();
-    }
-
-    /// Each node does so regularly to find sagas, which would make an idle cluster seem busy.
-    private static boolean looksIntoCatalog(Request request) {
-        return request.table().equals(TableId.SYSTEM)
-                && request.operation() instanceof Query.Get
-                && request.level().equals(Consistency.EVENTUAL);
     }
 
     private Timer timer(OperationKind kind, int level, int outcome) {
