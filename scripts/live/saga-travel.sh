@@ -2,6 +2,7 @@
 # The travel saga of the manual, against three services that fail, hang and answer twice. The node that runs it and
 # its client are killed at each step in turn, and at each compensation. Then the services' books must show that every
 # step took effect once or was compensated. Before that, malformed files must be refused with their line.
+# At last an operator resumes, skips and compensates sagas.
 #   scripts/live/saga-travel.sh [STEP:action|STEP:compensation]...
 # A service that hangs keeps an HTTP step open for the kill, and a lock does that for a step in the database.
 # The last line is `N passed, N failed`.
@@ -115,3 +116,49 @@ done
 "$capstan" sql "$(sql_url 1)" --csv -c 'SELECT * FROM trips' >"$work/trips.csv"
 on 1 kv scan --table miles --deadline 60 >"$work/miles.tsv"
 python3 "$root/scripts/live/clients/travel-books.py" "$work" "$port" || fail "the books are wrong"
+
+must_end() { # STATUS WORDS NODE ARGUMENT...
+    local answer status=0
+    answer=$(on "$3" saga "${@:4}" --deadline 60 2>&1) || status=$?
+    [[ $status -eq $1 && $answer == *"$2"* ]] || fail "saga ${*:4} ended with $status: $answer"
+    said "${answer##*$'\n'}"
+}
+
+# The last step is refused until its gate is open.
+cat >"$work/pivot.yaml" <<'END'
+name: gate
+steps:
+  - name: enter
+    transaction: [put: {table: miles, key: "in/${saga.id}", value: here}]
+    pivot: true
+  - name: pass
+    transaction: [require: {table: miles, key: "gate/${saga.id}", exists: true}]
+END
+must_end 4 paused 2 run "$work/pivot.yaml" --id resumed
+must_end 4 paused 2 run "$work/pivot.yaml" --id skipped
+must_end 1 pivot 3 compensate resumed
+kill_node 2
+on 1 kv put gate/resumed open --table miles --deadline 60 >/dev/null
+must_end 0 resumed 3 resume resumed
+must_end 0 done 1 show resumed --wait
+must_end 0 skipped 3 resume --skip skipped
+must_end 0 done 1 show skipped --wait
+
+# A lock keeps the second step waiting.
+cat >"$work/waiting.yaml" <<'END'
+name: waiting
+steps:
+  - name: enter
+    transaction: [put: {table: miles, key: in/waiting, value: here}]
+    compensate: {transaction: [delete: {table: miles, key: in/waiting}]}
+  - name: wait
+    sql: DELETE FROM trips WHERE id = 'none'
+END
+saga=waiting
+hold_locks
+must_end 0 waiting 1 run "$work/waiting.yaml" --id waiting --no-wait
+until on 1 kv get in/waiting --table miles >/dev/null 2>&1; do sleep 0.2; done
+must_end 0 waiting 3 compensate waiting
+release_sql_lock
+must_end 3 cancelled 3 show waiting --wait
+! on 1 kv get in/waiting --table miles >/dev/null 2>&1 || fail "the first step was not compensated"

@@ -3,6 +3,7 @@ package io.capstan.server;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
@@ -58,6 +59,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -179,7 +181,11 @@ public final class NodeRunner implements AutoCloseable {
             metrics.registerInboxBytes(loop, HostLoop::waitingBytes);
             metrics.registerConnections("native", sockets, NettyNetwork::connections);
             HostObserver observer =
-                    telemetry.observer(clock, this::updatePeer, sockets::reportRefusedFrame);
+                    telemetry.observer(
+                            clock,
+                            this::updatePeer,
+                            this::tablesChanged,
+                            sockets::reportRefusedFrame);
             ProgramVersions program = ProgramVersions.OF_THIS_PROGRAM.withAutomation();
             host =
                     new Host(
@@ -255,6 +261,10 @@ public final class NodeRunner implements AutoCloseable {
         }
         admin.markStarted();
         telemetry.logReady();
+    }
+
+    private void tablesChanged(Collection<TableEntry> tables) {
+        sagas.tablesChanged(tables);
     }
 
     private void answerSagaRequest(Request request) {

@@ -154,7 +154,8 @@ final class ReplacedTables {
                                 || operation instanceof Command);
         return new Released(
                 pending,
-                Optional.ofNullable(follows ? copies.get(pending.request.table()) : null).map(copy -> copy.target().id()),
+                Optional.ofNullable(follows ? copies.get(pending.request.table()) : null)
+                        .map(copy -> copy.target().id()),
                 refusal);
     }
 

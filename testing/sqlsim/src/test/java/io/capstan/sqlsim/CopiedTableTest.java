@@ -71,10 +71,17 @@ class CopiedTableTest extends SimulatedSqlCases {
     void aBackupLearnsThatItsTableWasReplaced() {
         for (String replication : List.of("multi_primary", "raft")) {
             Snapshot snapshot =
-                    on(process, () -> new Snapshot(client, new TableSelection(List.of("t")), Optional.empty()));
+                    on(
+                            process,
+                            () ->
+                                    new Snapshot(
+                                            client,
+                                            new TableSelection(List.of("t")),
+                                            Optional.empty()));
             copyTo(replication, "eventual");
 
-            assertThatThrownBy(() -> on(process, () -> snapshot.read(snapshot.tables().getFirst()).next()))
+            assertThatThrownBy(() ->
+                            on(process, () -> snapshot.read(snapshot.tables().getFirst()).next()))
                     .hasMessage("CAP-1301: table t was replaced");
         }
     }

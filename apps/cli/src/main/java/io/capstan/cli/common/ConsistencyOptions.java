@@ -64,8 +64,8 @@ public final class ConsistencyOptions {
                         .orElse(false);
     }
 
-    /// The options of a read from this table. They name no level unless the user has, so a long scan
-    /// follows the table to a copy with another one.
+    /// The options of a read from this table. They name no level unless the user has, so a long
+    /// scan follows the table to a copy with another one.
     public ReadOptions readOptions(Table table) {
         LevelChoice levels = choice(LevelResolver.resolve(level, ofSession(), table.policy()));
         return new ReadOptions(level.or(this::ofSession), levels.fallbacks(), Optional.empty());

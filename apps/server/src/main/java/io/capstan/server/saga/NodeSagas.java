@@ -3,6 +3,7 @@ package io.capstan.server.saga;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -18,6 +19,7 @@ import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.OpenSessionRequest;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -71,6 +73,11 @@ public final class NodeSagas implements AutoCloseable {
     /// Begins to run sagas. Call it once the node serves.
     public synchronized void start() {
         if (!threads.isShutdown()) engine.start();
+    }
+
+    /// Called on the host's thread.
+    public void tablesChanged(Collection<TableEntry> tables) {
+        engine.tablesChanged(tables);
     }
 
     /// Called on the host's thread with a [AdminOperation.SagaRequest]. `reply` is called once, on

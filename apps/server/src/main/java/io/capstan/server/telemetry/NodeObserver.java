@@ -41,14 +41,15 @@ final class NodeObserver implements HostObserver {
     private final LogEvents log;
     private final TraceBuffer traceBuffer;
     private final Consumer<NodeEntry> onNodeAddress;
+    private final Consumer<Collection<TableEntry>> onTables;
     private final BiConsumer<NodeId, String> onRefusedFrame;
     private final DisplayNames names;
     private final Map<ShardId, NodeId> leaders = new TreeMap<>();
     private final Set<NodeId> liars = new TreeSet<>();
     private long fullSinceNanos;
 
-    /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
-    /// each refused frame, with the reason.
+    /// `known` receives each node entry of the catalog, and `onTables` its tables. `onRefusedFrame`
+    /// receives the sender of each refused frame, with the reason.
     NodeObserver(
             Clock clock,
             LogClock logClock,
@@ -57,6 +58,7 @@ final class NodeObserver implements HostObserver {
             DisplayNames names,
             TraceBuffer traceBuffer,
             Consumer<NodeEntry> known,
+            Consumer<Collection<TableEntry>> onTables,
             BiConsumer<NodeId, String> onRefusedFrame) {
         this.clock = clock;
         this.logClock = logClock;
@@ -65,6 +67,7 @@ final class NodeObserver implements HostObserver {
         this.names = names;
         this.traceBuffer = traceBuffer;
         this.onNodeAddress = known;
+        this.onTables = onTables;
         this.onRefusedFrame = onRefusedFrame;
     }
 
@@ -110,6 +113,7 @@ final class NodeObserver implements HostObserver {
     @Override
     public void tablesChanged(Collection<TableEntry> tables) {
         names.tablesChanged(tables);
+        onTables.accept(tables);
     }
 
     @Override

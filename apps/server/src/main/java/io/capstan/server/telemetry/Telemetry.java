@@ -1,6 +1,7 @@
 package io.capstan.server.telemetry;
 
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Clock;
 import io.capstan.core.request.Outcome;
@@ -15,6 +16,7 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -144,9 +146,20 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     /// The observer of the node's host. `known` receives each node entry of the catalog.
     /// `onRefusedFrame` receives the sender of each refused frame, with the reason.
     public HostObserver observer(
-            Clock clock, Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
+            Clock clock,
+            Consumer<NodeEntry> known,
+            Consumer<Collection<TableEntry>> onTables,
+            BiConsumer<NodeId, String> onRefusedFrame) {
         return new NodeObserver(
-                clock, logClock, metrics(), log, names, traceBuffer, known, onRefusedFrame);
+                clock,
+                logClock,
+                metrics(),
+                log,
+                names,
+                traceBuffer,
+                known,
+                onTables,
+                onRefusedFrame);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.capstan.node.host;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -23,6 +24,7 @@ import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.version.ProgramVersions;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -241,6 +243,11 @@ public final class Host {
     /// The sizes and loads of the node's replicas, without keys; call it between turns.
     public NodeStatistics statistics(long nowNanos) {
         return statistics.report(nowNanos);
+    }
+
+    /// The tables in the node's catalog; call it between turns.
+    public Collection<TableEntry> tables() {
+        return catalog.tables();
     }
 
     /// How often the node has gone through all shards of the cluster.

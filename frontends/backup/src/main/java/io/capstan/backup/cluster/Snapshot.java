@@ -188,11 +188,15 @@ public final class Snapshot {
 
     private CapstanClient.Page page(TableEntry table, Bytes start) {
         try {
-            return page(table, start, inconsistency.isPresent() ? ReadTime.atLeast(time) : ReadTime.exactly(time));
+            return page(
+                    table,
+                    start,
+                    inconsistency.isPresent() ? ReadTime.atLeast(time) : ReadTime.exactly(time));
         } catch (CapstanException e) {
             if (e.code().equals(Optional.of(ErrorCode.TRANSACTION_CONFLICT)))
                 requireSame(table, client.table(table.name()));
-            if (inconsistency.isPresent() || !e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
+            if (inconsistency.isPresent()
+                    || !e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
             String why =
                     "table "
                             + table.name()

@@ -401,7 +401,8 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     /// The request's outcome with its receipt; throws unless it is done.
-    CompletionStage<Response<Outcome.Done>> withReceipt(ClientRequest request, RequestResult result) {
+    CompletionStage<Response<Outcome.Done>> withReceipt(
+            ClientRequest request, RequestResult result) {
         Outcome.Done done = done(result);
         Address contact = connection.address(result.contact());
         return names.load(done.evidence())

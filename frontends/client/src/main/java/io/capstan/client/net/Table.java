@@ -263,7 +263,8 @@ public final class Table {
     }
 
     CompletionStage<Outcome.Done> read(Query query, ReadOptions options) {
-        return ask(query, options, deadline(options)).thenApply(read -> CapstanClient.done(read.result()));
+        return ask(query, options, deadline(options))
+                .thenApply(read -> CapstanClient.done(read.result()));
     }
 
     /// Like [#read], with the receipt.
@@ -286,7 +287,8 @@ public final class Table {
         TableEntry asked = entry();
         List<Consistency> levels = options.levels(client.defaultLevel(asked));
         var request =
-                new ClientRequest(asked.id(), ShardId.NONE, levels, replicaCount, query, trace, time);
+                new ClientRequest(
+                        asked.id(), ShardId.NONE, levels, replicaCount, query, trace, time);
         return client.submit(request)
                 .thenCompose(result -> {
                     if (id().equals(asked.id()) || options.levels(defaultLevel()).equals(levels))

@@ -76,8 +76,8 @@ final class RunnerWatch {
 
     private void look() {
         try {
-            if (table.exists(Consistency.EVENTUAL)) lookAtRunners();
-            else if (!runner.isIdle() && !table.exists(Consistency.LINEARIZABLE)) runner.stopAll();
+            if (table.seemsToExist()) lookAtRunners();
+            else if (!runner.isIdle() && !table.exists()) runner.stopAll();
         } catch (CapstanException _) {
             // While the table does not answer, nobody can write a sign of life.
             signs.clear();

@@ -6,6 +6,7 @@ import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaStatus;
 import io.capstan.client.saga.SagaValue;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.rules.Takeover;
@@ -15,6 +16,7 @@ import io.capstan.saga.store.SagaReader;
 import io.capstan.saga.store.SagaRecord;
 import io.capstan.saga.store.SagaTable;
 import io.capstan.saga.store.StoredSaga;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -44,6 +46,12 @@ public final class SagaEngine implements AutoCloseable {
     /// From now on the node takes over the sagas of dead ones. It does not wait.
     public void start() {
         watch.start();
+    }
+
+    /// The owner must report each change of the tables in the node's catalog. The engine looks for
+    /// sagas only while their table is among them. It does not wait.
+    public void tablesChanged(Collection<TableEntry> tables) {
+        table.tablesChanged(tables);
     }
 
     /// Checks and stores a saga, and returns while it runs. The same call again returns the same

@@ -33,12 +33,12 @@ public final class SagaReader {
 
     /// Includes every change that was acknowledged before the call.
     public Optional<SagaStatus> find(String id) {
-        if (!sagas.exists(Consistency.LINEARIZABLE)) return Optional.empty();
+        if (!sagas.exists()) return Optional.empty();
         return sagas.call(table -> await(read(table, id)));
     }
 
     public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
-        if (!sagas.exists(Consistency.LINEARIZABLE)) return new SagaPage(List.of(), Bytes.EMPTY);
+        if (!sagas.exists()) return new SagaPage(List.of(), Bytes.EMPTY);
         Bytes index = unfinishedOnly ? SagaKeys.OPEN : SagaKeys.STARTED;
         return sagas.call(table -> {
             List<String> ids = new ArrayList<>();

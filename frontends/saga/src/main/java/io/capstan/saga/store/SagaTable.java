@@ -1,6 +1,5 @@
 package io.capstan.saga.store;
 
-import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
@@ -9,7 +8,7 @@ import io.capstan.client.net.Transaction;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.consistency.Consistency;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
@@ -17,6 +16,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,22 +30,30 @@ public final class SagaTable {
 
     private final CapstanClient client;
     private volatile @Nullable Table known;
+    private volatile boolean isListed;
 
     public SagaTable(CapstanClient client) {
         this.client = client;
     }
 
-    /// At `eventual` this asks only the node's own copy of the catalog.
-    public boolean exists(Consistency level) {
+    /// These are the tables in the node's own copy of the catalog now.
+    public void tablesChanged(Collection<TableEntry> tables) {
+        isListed = tables.stream().anyMatch(table -> table.name().equals(SagaRows.TABLE));
+    }
+
+    /// What this node knows without a request; it may lag.
+    public boolean seemsToExist() {
+        return known != null || isListed;
+    }
+
+    public boolean exists() {
         return known != null
-                || client.systemTable()
-                        .get(CatalogKeys.table(SagaRows.TABLE), ReadOptions.at(level))
-                        .isPresent();
+                || client.systemTable().get(CatalogKeys.table(SagaRows.TABLE)).isPresent();
     }
 
     /// It grows to three replicas as nodes join.
     public void createUnlessExists() {
-        if (exists(Consistency.LINEARIZABLE)) return;
+        if (exists()) return;
         int replicas = Math.clamp(client.nodes().size(), 1, TablePolicy.DEFAULT.replicas());
         Map<String, String> options = new TreeMap<>();
         options.put("partitioning", "range");
@@ -57,7 +65,7 @@ public final class SagaTable {
             if (replicas == TablePolicy.DEFAULT.replicas()) client.createTable(table);
             else new ClusterJobs(client).createGrowing(table);
         } catch (CapstanException failure) {
-            if (!exists(Consistency.LINEARIZABLE)) throw failure;
+            if (!exists()) throw failure;
         }
     }
 

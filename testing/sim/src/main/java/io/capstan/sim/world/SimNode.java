@@ -3,6 +3,7 @@ package io.capstan.sim.world;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Clock;
 import io.capstan.core.port.Network;
@@ -20,6 +21,7 @@ import io.capstan.node.replica.MemoryUsage;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.fault.FaultKind;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -132,6 +134,11 @@ public final class SimNode implements Endpoint {
         return isUp() && eventLoop.hasStarted()
                 ? Optional.of(eventLoop.host().status())
                 : Optional.empty();
+    }
+
+    /// The tables in its catalog; none while the node is down.
+    public Collection<TableEntry> tables() {
+        return isUp() && eventLoop.hasStarted() ? eventLoop.host().tables() : List.of();
     }
 
     /// The request port of the running process; it answers nothing once that has ended.

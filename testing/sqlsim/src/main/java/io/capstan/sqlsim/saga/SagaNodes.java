@@ -54,6 +54,7 @@ final class SagaNodes {
             nodes.remove(place);
             if (world.node(place).isUp()) nodes.put(place, start(place));
         }
+        nodes.forEach((place, node) -> node.engine().tablesChanged(world.node(place).tables()));
         world.scheduler().at(world.now() + WATCH_INTERVAL_NANOS, this::watch);
     }
 
