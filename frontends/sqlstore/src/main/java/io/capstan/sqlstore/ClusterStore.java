@@ -30,6 +30,7 @@ import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
@@ -215,6 +216,11 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
         keyspaces.run(() -> table(keyspace).delete(key));
+    }
+
+    @Override
+    public KvIngest ingest(String keyspace, WaitLimit limit) {
+        return new ClusterIngest(client, keyspaces, keyspace, limit);
     }
 
     @Override

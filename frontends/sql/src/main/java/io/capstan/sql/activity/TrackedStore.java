@@ -9,6 +9,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
@@ -112,6 +113,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
         store.delete(keyspace, key, level);
+    }
+
+    @Override
+    public KvIngest ingest(String keyspace, WaitLimit limit) {
+        return store.ingest(keyspace, limit);
     }
 
     @Override

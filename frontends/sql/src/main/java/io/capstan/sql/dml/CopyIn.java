@@ -80,7 +80,7 @@ public final class CopyIn {
                         options, table.stored().name(), columns, client, context.functions());
         var rules = new RowRules(table, context);
         var batches = new RowBatches(() -> nextRow(reader, rules), context.functions());
-        batches.forEach(context.writes().writer(table, batches.isLarge())::insert);
+        batches.forEach(context.writes().inserter(table, batches.isLarge()));
         context.writes().finish();
         return batches.rowCount();
     }

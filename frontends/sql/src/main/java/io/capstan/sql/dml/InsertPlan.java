@@ -17,7 +17,6 @@ import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowRules;
-import io.capstan.sql.table.write.TableWriter;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
@@ -106,14 +105,14 @@ final class InsertPlan implements DmlPlan {
         var batches =
                 new RowBatches(
                         newRows(execution, new RowRules(table, context)), context.functions());
-        TableWriter writer = context.writes().writer(table, onlyInserts && batches.isLarge());
+        var inserter = context.writes().inserter(table, onlyInserts && batches.isLarge());
         var affected = new AffectedRows(returning, execution);
         batches.forEach(batch -> {
             if (onConflict != null) {
-                onConflict.insert(batch, execution, writer, affected);
+                onConflict.insert(batch, execution, context.writes().writer(table), affected);
                 return;
             }
-            writer.insert(batch);
+            inserter.accept(batch);
             for (@Nullable Object[] row : batch) affected.add(row);
         });
         return affected;

@@ -77,6 +77,9 @@ public interface KvDatabase {
 
     void delete(String keyspace, Bytes key, @Nullable Consistency level);
 
+    /// Starts a load of a transactional keyspace.
+    KvIngest ingest(String keyspace, WaitLimit limit);
+
     /// Writes `value` if the row has the value `expected`, and returns whether it did. Null stands
     /// for an absent row, so this is also put-if-absent and a conditional delete.
     boolean compareAndSet(

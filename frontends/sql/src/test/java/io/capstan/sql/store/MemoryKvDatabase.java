@@ -236,6 +236,25 @@ public final class MemoryKvDatabase implements KvDatabase {
         write(new Address(keyspace, key), null, ++time);
     }
 
+    /// Writes as late as it may.
+    @Override
+    public KvIngest ingest(String keyspace, WaitLimit limit) {
+        Map<Bytes, Bytes> pending = new TreeMap<>();
+        return new KvIngest() {
+            @Override
+            public void put(Bytes key, Bytes value) {
+                Invariant.check(pending.put(key, value) == null, "%s is loaded twice", key);
+            }
+
+            @Override
+            public void flush() {
+                pending.forEach(
+                        (key, value) -> MemoryKvDatabase.this.put(keyspace, key, value, null));
+                pending.clear();
+            }
+        };
+    }
+
     @Override
     public synchronized boolean compareAndSet(
             String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {

@@ -1,8 +1,10 @@
 package io.capstan.sql.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.transaction.StorageKeys;
@@ -34,6 +36,21 @@ class BulkLoadTest {
     void aDuplicateInALaterBatchIsFound() {
         assertThat(db.outcome("truncate t; " + LOAD + " % 4200; create unique index on t (a)"))
                 .isEqualTo("23505");
+    }
+
+    @Test
+    void aLoadFindsDuplicatesInAnyOrderAndAcrossStatements() {
+        String begin = "create table u (a int primary key, b int unique); insert into u ";
+        String rows = "select i, 5000 - i from generate_series(1, 4300) i";
+        assertThat(detail(begin + rows + " union all values (7, 0)")).contains("(a)=(7)");
+        assertThat(detail(begin + rows + " union all values (0, 800)")).contains("(b)=(800)");
+        String more = "; insert into u select -i, 4998 + i from generate_series(1, 4300) i";
+        assertThat(detail(begin + rows + more)).contains("(b)=(4999)");
+    }
+
+    private String detail(String sql) {
+        return String.valueOf(
+                catchThrowableOfType(SqlException.class, () -> db.execute(sql)).detail());
     }
 
     @Test

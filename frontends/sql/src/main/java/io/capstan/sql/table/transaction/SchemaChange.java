@@ -34,6 +34,7 @@ public final class SchemaChange {
     private final Set<Integer> fencedOids = new TreeSet<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
     private final Set<Integer> recordedAsGarbage = new TreeSet<>();
+    private final Map<Integer, Bytes> highestLoadedKeys = new LinkedHashMap<>();
 
     /// Storage that is newer than every savepoint, and has no writes in the transaction's buffer.
     private final Set<Integer> loadable = new TreeSet<>();
@@ -121,16 +122,14 @@ public final class SchemaChange {
         return !base.entry(oid).equals(edited.entry(oid));
     }
 
-    boolean canLoad(List<Integer> storageIds) {
-        return !storageIds.isEmpty() && loadable.containsAll(storageIds);
+    Optional<BulkLoad> load(Keyspace keyspace, List<Integer> storageIds) {
+        if (storageIds.isEmpty() || !loadable.containsAll(storageIds)) return Optional.empty();
+        recordAsGarbage(storageIds);
+        return Optional.of(new BulkLoad(database, keyspace.name(), heartbeat, highestLoadedKeys));
     }
 
     void forbidLoading(List<Integer> storageIds) {
         storageIds.forEach(loadable::remove);
-    }
-
-    LoadHeartbeat heartbeat() {
-        return heartbeat;
     }
 
     void forbidAllLoading() {

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -139,19 +140,20 @@ public final class SqlTransaction {
                 keyspace, _ -> new QuorumRows(database.store(), keyspace, level));
     }
 
-    /// Where to write to this storage of the table. A `large` write goes past the transaction's
-    /// buffer if nobody else can see the storage and no savepoint can undo the write.
-    public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds, boolean large) {
-        if (schemaChange == null) return rows(table);
-        useRows(table);
-        if (large && schemaChange.canLoad(storageIds)) {
-            schemaChange.recordAsGarbage(storageIds);
-            loadsInStatement = true;
-            return new BulkLoad(
-                    database, table.storage().keyspace().name(), schemaChange.heartbeat());
-        }
-        schemaChange.forbidLoading(storageIds);
+    /// Where to write to this storage of the table within the transaction.
+    public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds) {
+        if (schemaChange != null) schemaChange.forbidLoading(storageIds);
         return rows(table);
+    }
+
+    /// A way past the transaction's buffer, if nobody else can see this storage of the table and no
+    /// savepoint can undo the write.
+    public Optional<BulkLoad> load(TableDefinition table, List<Integer> storageIds) {
+        if (schemaChange == null) return Optional.empty();
+        useRows(table);
+        Optional<BulkLoad> load = schemaChange.load(table.storage().keyspace(), storageIds);
+        loadsInStatement |= load.isPresent();
+        return load;
     }
 
     /// For a write: lets the commit fail if the table has changed or is fenced by then.

@@ -17,9 +17,4 @@ public interface WriteTarget {
 
     /// Notes that the row with this key gets another one.
     default void recordMove(Bytes key) {}
-
-    /// Whether it takes writes batch by batch, without showing them to the running statement.
-    default boolean isBulkLoad() {
-        return false;
-    }
 }

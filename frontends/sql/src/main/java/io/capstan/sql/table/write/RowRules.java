@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
@@ -130,6 +131,10 @@ public final class RowRules {
                         .findFirst()
                         .orElseThrow();
         return violations().describe(index.parts(), bound.types(), bound.values(execution, row));
+    }
+
+    MemoryBudget memory() {
+        return execution.memory();
     }
 
     ConstraintErrors violations() {

@@ -2,13 +2,19 @@ package io.capstan.sql.table.write;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.BulkLoad;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that one statement writes, including its WITH clauses and referential actions.
 public final class StatementWrites {
     private final WriteContext context;
     private final Map<Integer, TableWriter> writers = new LinkedHashMap<>();
+    private final List<TableLoad> loads = new ArrayList<>();
     private final ForeignKeyChecks foreignKeys;
     private boolean writesOutsideTransaction;
 
@@ -18,15 +24,37 @@ public final class StatementWrites {
     }
 
     public TableWriter writer(WritableTable table) {
-        return writer(table, false);
+        return writers.computeIfAbsent(table.definition().oid(), _ -> open(table));
     }
 
-    /// With `largeInsert`, the caller promises that the statement only inserts into the table.
-    public TableWriter writer(WritableTable table, boolean largeInsert) {
-        return writers.computeIfAbsent(table.definition().oid(), _ -> open(table, largeInsert));
+    /// Takes batches of complete rows. With `large`, the caller promises that the statement does
+    /// nothing else to the table.
+    public Consumer<List<@Nullable Object[]>> inserter(WritableTable table, boolean large) {
+        TableDefinition definition = table.definition();
+        if (!large) return writer(table)::insert;
+        context.transaction().dependOn(definition);
+        BulkLoad target =
+                context.transaction().load(definition, definition.storageIds()).orElse(null);
+        if (target == null) return writer(table)::insert;
+        var rules = new RowRules(table, context);
+        var load =
+                new TableLoad(
+                        table,
+                        rules,
+                        context,
+                        target,
+                        definition.storageIds(),
+                        rules.violations()::duplicate);
+        loads.add(load);
+        return (List<@Nullable Object[]> rows) -> {
+            for (@Nullable Object[] row : rows) rules.validate(row);
+            load.add(rows);
+            for (@Nullable Object[] row : rows)
+                foreignKeys.rowChanged(table, new RowChange(null, row));
+        };
     }
 
-    private TableWriter open(WritableTable table, boolean largeInsert) {
+    private TableWriter open(WritableTable table) {
         TableDefinition definition = table.definition();
         writesOutsideTransaction |= !definition.storage().keyspace().transactional();
         if (writesOutsideTransaction && !writers.isEmpty())
@@ -36,8 +64,7 @@ public final class StatementWrites {
         var buffer =
                 new WriteBuffer(
                         context.memory(),
-                        context.transaction()
-                                .writeTarget(definition, definition.storageIds(), largeInsert));
+                        context.transaction().writeTarget(definition, definition.storageIds()));
         return new TableWriter(table, new RowRules(table, context), buffer, foreignKeys);
     }
 
@@ -48,6 +75,8 @@ public final class StatementWrites {
     }
 
     void flush() {
+        loads.forEach(TableLoad::finish);
+        loads.clear();
         writers.values().forEach(TableWriter::flush);
         writers.clear();
     }

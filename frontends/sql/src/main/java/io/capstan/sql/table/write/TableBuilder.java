@@ -6,11 +6,14 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.BulkLoad;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Brings the rows of a table in line with its changed definition: fills new storage and checks new
@@ -30,33 +33,46 @@ public final class TableBuilder {
     /// their keys that belong to the empty storage `storageIds`. Returns the number of rows.
     public long fill(RowCursor rows, List<Integer> storageIds) {
         var batches = new RowBatches(rows, context.functions());
-        boolean large = batches.isLarge();
-        batches.forEach(batch -> {
-            for (@Nullable Object[] row : batch) validate(row);
-            if (storageIds.isEmpty()) return;
-            write(
-                    batch,
-                    storageIds,
-                    new WriteBuffer(
-                            context.memory(),
-                            context.transaction()
-                                    .writeTarget(table.definition(), storageIds, large)));
-        });
-        context.transaction().advanceSnapshot();
-        return batches.rowCount();
+        return fill(batches, batches.isLarge(), storageIds, this::validate);
     }
 
     /// Fills the empty storage of indexes, whatever other constraints the rows violate.
     public void rebuildIndexes(List<Integer> storageIds) {
-        var target = context.transaction().writeTarget(table.definition(), storageIds, true);
-        new RowBatches(table.stored().scanAll(context), context.functions())
-                .forEach(batch ->
-                        write(batch, storageIds, new WriteBuffer(context.memory(), target)));
-        context.transaction().advanceSnapshot();
+        var batches = new RowBatches(table.stored().scanAll(context), context.functions());
+        var _ = fill(batches, true, storageIds, _ -> {});
     }
 
-    private void write(
-            List<@Nullable Object[]> batch, List<Integer> storageIds, WriteBuffer buffer) {
+    private long fill(
+            RowBatches batches,
+            boolean large,
+            List<Integer> storageIds,
+            Consumer<@Nullable Object[]> check) {
+        Optional<TableLoad> load =
+                large
+                        ? context.transaction()
+                                .load(table.definition(), storageIds)
+                                .map(target -> load(target, storageIds))
+                        : Optional.empty();
+        batches.forEach(batch -> {
+            batch.forEach(check);
+            if (load.isPresent()) load.get().add(batch);
+            else if (!storageIds.isEmpty()) write(batch, storageIds);
+        });
+        load.ifPresent(TableLoad::finish);
+        context.transaction().advanceSnapshot();
+        return batches.rowCount();
+    }
+
+    private TableLoad load(BulkLoad target, List<Integer> storageIds) {
+        return new TableLoad(
+                table, rules, context, target, storageIds, rules.violations()::existingDuplicate);
+    }
+
+    private void write(List<@Nullable Object[]> batch, List<Integer> storageIds) {
+        var buffer =
+                new WriteBuffer(
+                        context.memory(),
+                        context.transaction().writeTarget(table.definition(), storageIds));
         boolean writesRows = storageIds.contains(table.definition().storage().id());
         List<IndexDefinition> unique =
                 table.definition().indexes().stream()

@@ -63,7 +63,6 @@ public final class TableWriter {
             if (change.after() != null) add(change.after(), change.before());
         }
         for (RowChange change : changes) foreignKeys.rowChanged(table, change);
-        buffer.endBatch();
     }
 
     /// The keys of the rows that have, in the snapshot, a new row's values in a secondary index.

@@ -83,11 +83,6 @@ final class WriteBuffer {
         target.recordMove(key);
     }
 
-    /// A bulk load takes every batch at once; other targets wait for [#flush].
-    void endBatch() {
-        if (target.isBulkLoad()) flush();
-    }
-
     void flush() {
         if (!written.isEmpty()) target.write(written);
         written.clear();

@@ -1,0 +1,206 @@
+package io.capstan.client.net;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.version.ConflictRule;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Writes many rows to a table in **blocks**: sorted rows of one shard, of which several are in
+/// flight. For one thread.
+///
+/// Where the shards begin is only a hint. A block is an ordinary write, so it takes effect once
+/// however often it arrives, and the node divides one that a split has spread over two shards.
+///
+/// A block that is refused for overload goes out again, after later ones. So give it a key twice
+/// only with a [#flush] in between.
+@Internal
+public final class BlockWriter {
+
+    /// Sends one block. A [CapstanException] in the result ends the writer's work.
+    @FunctionalInterface
+    public interface Sender {
+        CompletionStage<?> send(List<Mutation> block);
+    }
+
+    /// A block is sent when it has [Command#MAX_PARTS] rows or this many bytes.
+    private static final int BLOCK_BYTES = 512 << 10;
+
+    /// With so many blocks or bytes in flight, the writer waits for the oldest.
+    private static final int MAX_BLOCKS_IN_FLIGHT = 16;
+
+    private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
+
+    /// With so many bytes in the open blocks of all shards, these are sent as they are.
+    private static final int MAX_OPEN_BYTES = 8 << 20;
+
+    /// What the objects of a row take beside its key and value.
+    private static final int ROW_OVERHEAD_BYTES = 96;
+
+    /// After this time a block that is still refused for overload fails.
+    private static final Duration OVERLOAD_PATIENCE = Duration.ofMinutes(1);
+
+    private static final Duration LISTING_INTERVAL = Duration.ofSeconds(2);
+    private static final long CHECK_MILLIS = 50;
+
+    private static final ReadOptions LISTING =
+            ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
+
+    private record RoutedRow(Bytes routingKey, Mutation write) {}
+
+    private record SentBlock(List<Mutation> rows, int bytes, CompletableFuture<?> result) {}
+
+    private static final class OpenBlock {
+        final List<RoutedRow> rows = new ArrayList<>();
+        int bytes;
+    }
+
+    private final CapstanClient client;
+    private final Table table;
+    private final Partitioning partitioning;
+    private final Sender sender;
+    private final Runnable whileWaiting;
+    private final int blockRows;
+
+    /// By the start of each shard.
+    private final TreeMap<Bytes, OpenBlock> open = new TreeMap<>();
+
+    private final Deque<SentBlock> inFlight = new ArrayDeque<>();
+    private long openBytes;
+    private long bytesInFlight;
+    private long nextListingNanos;
+    private boolean needsListing = true;
+
+    /// `whileWaiting` runs several times a second during every wait, and may end it by throwing.
+    public BlockWriter(CapstanClient client, Table table, Sender sender, Runnable whileWaiting) {
+        this.client = client;
+        this.table = table;
+        this.partitioning = table.policy().partitioning();
+        this.sender = sender;
+        this.whileWaiting = whileWaiting;
+        blockRows = takesBlocks(table) ? Command.MAX_PARTS : 1;
+        open.put(Bytes.EMPTY, new OpenBlock());
+    }
+
+    /// Tables that keep concurrent values or agree on each row take one row in a request.
+    public static boolean takesBlocks(Table table) {
+        return table.policy()
+                .quorum()
+                .filter(policy -> policy.conflict() != ConflictRule.LWW || policy.conditional())
+                .isEmpty();
+    }
+
+    public void add(Mutation write) {
+        if (needsListing) listShards();
+        Bytes routingKey = partitioning.routingKey(write.key());
+        OpenBlock block = Objects.requireNonNull(open.floorEntry(routingKey)).getValue();
+        int bytes = ROW_OVERHEAD_BYTES + write.key().length();
+        if (write instanceof Mutation.Put put) bytes += put.value().length();
+        block.rows.add(new RoutedRow(routingKey, write));
+        block.bytes += bytes;
+        openBytes += bytes;
+        if (block.rows.size() >= blockRows || block.bytes >= BLOCK_BYTES) send(block);
+        else if (openBytes >= MAX_OPEN_BYTES) sendOpen();
+    }
+
+    /// Sends the blocks that are not full yet.
+    public void sendOpen() {
+        open.values().forEach(this::send);
+    }
+
+    /// Returns when all rows are acknowledged.
+    public void flush() {
+        sendOpen();
+        while (!inFlight.isEmpty()) awaitOldest();
+    }
+
+    /// A table whose shards cannot split needs no second listing, but cannot do without the first:
+    /// no node would divide its blocks.
+    private void listShards() {
+        sendOpen();
+        boolean splits = table.policy().has(Trait.SPLITS);
+        try {
+            List<ShardDescriptor> shards = client.catalog(LISTING).shards();
+            open.tailMap(Bytes.EMPTY, false).clear();
+            for (ShardDescriptor shard : shards)
+                if (shard.table().equals(table.id()))
+                    open.put(shard.range().from(), new OpenBlock());
+        } catch (CapstanException unavailable) {
+            if (!splits) throw unavailable;
+        }
+        needsListing = false;
+        nextListingNanos = client.runtime().monotonicNanos() + LISTING_INTERVAL.toNanos();
+    }
+
+    private void send(OpenBlock block) {
+        if (block.rows.isEmpty()) return;
+        while (isWindowFull()) awaitOldest();
+        block.rows.sort(Comparator.comparing(RoutedRow::routingKey));
+        List<Mutation> rows = block.rows.stream().map(RoutedRow::write).toList();
+        inFlight.add(new SentBlock(rows, block.bytes, sender.send(rows).toCompletableFuture()));
+        bytesInFlight += block.bytes;
+        openBytes -= block.bytes;
+        block.rows.clear();
+        block.bytes = 0;
+        needsListing |=
+                table.policy().has(Trait.SPLITS)
+                        && client.runtime().monotonicNanos() - nextListingNanos > 0;
+    }
+
+    private boolean isWindowFull() {
+        return inFlight.size() >= MAX_BLOCKS_IN_FLIGHT || bytesInFlight >= MAX_BYTES_IN_FLIGHT;
+    }
+
+    private void awaitOldest() {
+        SentBlock block = inFlight.removeFirst();
+        bytesInFlight -= block.bytes();
+        long untilNanos = client.runtime().monotonicNanos() + OVERLOAD_PATIENCE.toNanos();
+        CompletableFuture<?> result = block.result();
+        while (true) {
+            while (!endsSoon(result)) whileWaiting.run();
+            try {
+                CapstanClient.await(result);
+                return;
+            } catch (CapstanException failure) {
+                Duration pause = failure.retryAfter().orElseThrow(() -> failure);
+                if (client.runtime().monotonicNanos() - untilNanos > 0) throw failure;
+                client.runtime().sleep(pause);
+            }
+            whileWaiting.run();
+            result = sender.send(block.rows()).toCompletableFuture();
+        }
+    }
+
+    /// After an interrupt the caller waits without checks, and the interrupt stays set.
+    private static boolean endsSoon(CompletableFuture<?> result) {
+        try {
+            result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException running) {
+            return false;
+        } catch (ExecutionException failed) {
+            return true;
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.table.transaction.BulkLoad;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Puts new rows and their index entries into storage that nobody else uses yet, each storage id
+/// through a [SortedLoad]. A duplicate key may be found only by [#finish].
+final class TableLoad {
+
+    private final WritableTable table;
+    private final RowRules rules;
+    private final WriteContext context;
+    private final BiFunction<IndexDefinition, String, SqlException> duplicateError;
+    private final int rowStorageId;
+
+    /// By storage id. The rows come first, so that a duplicate entry leads to a stored row.
+    private final Map<Integer, SortedLoad> loads = new LinkedHashMap<>();
+
+    /// Fills only `storageIds`. `duplicateError` gets the index and a description of the key.
+    TableLoad(
+            WritableTable table,
+            RowRules rules,
+            WriteContext context,
+            BulkLoad target,
+            List<Integer> storageIds,
+            BiFunction<IndexDefinition, String, SqlException> duplicateError) {
+        this.table = table;
+        this.rules = rules;
+        this.context = context;
+        this.duplicateError = duplicateError;
+        rowStorageId = table.definition().storage().id();
+        if (storageIds.contains(rowStorageId))
+            add(rowStorageId, table.definition().primaryKey().orElse(null), target);
+        for (BoundIndex bound : table.indexes()) {
+            IndexDefinition index = bound.definition();
+            if (storageIds.contains(index.storageId()))
+                add(
+                        index.storageId(),
+                        index.isUnique() && !index.isHidden() ? index : null,
+                        target);
+        }
+    }
+
+    private void add(int storageId, @Nullable IndexDefinition unique, BulkLoad target) {
+        loads.put(
+                storageId,
+                new SortedLoad(
+                        storageId,
+                        target,
+                        rules.memory(),
+                        unique == null ? null : entry -> refuse(unique, entry)));
+    }
+
+    /// The rows must be complete and valid.
+    void add(List<@Nullable Object[]> rows) {
+        List<KeyedRow> keyed = new ArrayList<>(rows.size());
+        for (@Nullable Object[] row : rows) keyed.add(rules.keyed(row));
+        loads.forEach((storageId, load) -> load.add(entriesOf(keyed, storageId)));
+    }
+
+    private List<KvPage.Entry> entriesOf(List<KeyedRow> rows, int storageId) {
+        List<KvPage.Entry> entries = new ArrayList<>(rows.size());
+        for (KeyedRow row : rows) {
+            if (storageId == rowStorageId)
+                entries.add(new KvPage.Entry(row.key(), rules.encode(row.values())));
+            for (BoundIndex.Entry entry : row.entries())
+                if (entry.index().definition().storageId() == storageId)
+                    entries.add(new KvPage.Entry(entry.key(), entry.value()));
+        }
+        return entries;
+    }
+
+    /// Returns when everything is stored.
+    void finish() {
+        loads.values().forEach(load -> load.finish(_ -> context.functions().checkInterrupt()));
+    }
+
+    private void refuse(IndexDefinition index, KvPage.Entry duplicate) {
+        Bytes key = index.isPrimary() ? duplicate.key() : table.stored().rowKey(duplicate.value());
+        Bytes value = index.isPrimary() ? duplicate.value() : storedRow(key);
+        throw duplicateError.apply(
+                index, rules.describeKey(index, table.stored().decode(key, value)));
+    }
+
+    /// A row that this load has written is newer than the statement's snapshot.
+    private Bytes storedRow(Bytes key) {
+        if (loads.containsKey(rowStorageId)) context.transaction().advanceSnapshot();
+        return Objects.requireNonNull(
+                context.transaction().rows(table.definition()).getAll(List.of(key)).getFirst());
+    }
+}

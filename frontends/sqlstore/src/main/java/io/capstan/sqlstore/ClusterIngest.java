@@ -1,0 +1,61 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.Requests;
+import io.capstan.client.net.BlockWriter;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvIngest;
+import io.capstan.sql.store.WaitLimit;
+import java.time.Duration;
+import java.util.List;
+
+/// A load that reaches the shards in blocks.
+final class ClusterIngest implements KvIngest {
+
+    /// A load is expensive to repeat, so a block waits longer than other writes for a new leader or
+    /// a store that is behind.
+    private static final Duration BLOCK_DEADLINE = Duration.ofMinutes(1);
+
+    private final Keyspaces keyspaces;
+    private final BlockWriter blocks;
+
+    ClusterIngest(CapstanClient client, Keyspaces keyspaces, String keyspace, WaitLimit limit) {
+        this.keyspaces = keyspaces;
+        Table table = keyspaces.call(() -> keyspaces.table(keyspace)).withDeadline(BLOCK_DEADLINE);
+        blocks =
+                new BlockWriter(
+                        client,
+                        table,
+                        block -> table.command(Requests.operation(List.of(), block)),
+                        limit::check);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        run(() -> blocks.add(new Mutation.Put(key, value)));
+    }
+
+    @Override
+    public void flush() {
+        run(blocks::flush);
+    }
+
+    /// The outcome of a block may be unknown, but that of the user's transaction is not: it fails.
+    private void run(Runnable step) {
+        keyspaces.run(() -> {
+            try {
+                step.run();
+            } catch (CapstanException failure) {
+                if (!failure.isUnknown()) throw failure;
+                throw new KvException(
+                        KvException.Kind.UNAVAILABLE,
+                        "a shard has not acknowledged rows of the load for a minute; run the"
+                                + " transaction again");
+            }
+        });
+    }
+}
