@@ -61,7 +61,7 @@ public final class ClusterStore implements KvDatabase {
     private final RowUpdates updates;
     private final RecentOutages outages;
 
-    /// Creates a store that calls `onWrite` when a transaction that has written commits.
+    /// Creates a store that calls `onWrite` whenever it commits or sends a write.
     public ClusterStore(
             CapstanClient client, Keyspaces keyspaces, VersionCopies copies, Runnable onWrite) {
         this(client, keyspaces, copies, onWrite, TransactionLimits.MAX_DURATION);
@@ -211,11 +211,13 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level) {
         keyspaces.run(() -> table(keyspace).put(key, value));
+        onWrite.run();
     }
 
     @Override
     public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
         keyspaces.run(() -> table(keyspace).delete(key));
+        onWrite.run();
     }
 
     @Override
@@ -226,6 +228,7 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public boolean compareAndSet(
             String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
+        onWrite.run();
         Condition condition =
                 expected == null ? new Condition.Absent(key) : new Condition.ValueIs(key, expected);
         Mutation write = value == null ? new Mutation.Delete(key) : new Mutation.Put(key, value);

@@ -328,7 +328,8 @@ final class SqlLoad implements ClientLoad {
                     for (Program program : programs)
                         while (!commits(process, DATABASE, program::run)) process.sleep(10);
                     for (String database : List.of(DATABASE, Restores.DATABASE))
-                        while (!commits(process, database, attempt -> attempt.execute("VACUUM")))
+                        while (!commits(
+                                process, database, attempt -> attempt.execute("VACUUM ANALYZE")))
                             process.sleep(10);
                     return commits(
                                     process,
@@ -336,6 +337,7 @@ final class SqlLoad implements ClientLoad {
                                     attempt -> {
                                         var audit = new SqlAudit(attempt, true);
                                         audit.checkDatabase();
+                                        audit.checkStatistics();
                                         programs.forEach(program -> program.audit(audit));
                                     })
                             && commits(

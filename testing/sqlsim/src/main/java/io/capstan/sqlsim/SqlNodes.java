@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The first nodes of the cluster serve SQL. This class starts and ends their [SqlProcess]es as the
-/// nodes start and crash, runs their cleaners, and pools their connections.
+/// nodes start and crash, runs their background jobs, and pools their connections.
 final class SqlNodes {
     private static final int SERVING_NODES = 3;
     private static final long WATCH_INTERVAL_NANOS = 20_000_000;
@@ -93,6 +93,7 @@ final class SqlNodes {
         try {
             process.sleep(run.random().below(MAX_MILLIS_BETWEEN_CLEANUPS));
             process.removeUnusedStorage(CLEANER_LIMIT);
+            process.updateStatistics(CLEANER_LIMIT);
         } catch (KvException _) {
             // The next run goes on.
         } finally {

@@ -46,7 +46,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final CapstanClient client;
     private final ClusterStore store;
     private final VersionCopies copies;
-    private final StorageCleanup cleanup;
+    private final List<BackgroundJob> jobs;
 
     public ClusterSessions(
             LocalNode node,
@@ -75,21 +75,25 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
-        cleanup =
-                new StorageCleanup(
+        jobs =
+                BackgroundJob.all(
                         engine,
                         new ClusterStore(client, keyspaces, copies, () -> {}),
                         () -> REQUESTER.set(Requester.BACKGROUND));
         store =
                 new ClusterStore(
-                        client, keyspaces, copies, cleanup::request, limits.maxSnapshotAge());
+                        client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
         // The node may have stopped between a DROP and its cleanup.
-        cleanup.request();
+        requestJobs();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
             security.get().access().onRolesDropped(settings::request);
             security.get().access().sqlFeeds().readCatalogsWith(client);
         }
+    }
+
+    private void requestJobs() {
+        jobs.forEach(BackgroundJob::request);
     }
 
     @Override
@@ -120,7 +124,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     @Override
     public void close() {
-        cleanup.stop();
+        jobs.forEach(BackgroundJob::stop);
         copies.stop();
         client.close();
     }

@@ -92,9 +92,6 @@ public enum Feature {
     /// Scans that go backwards, or carry a program that the shard runs on its rows.
     ROW_PROGRAMS(11),
 
-    /// The statistics of SQL's tables.
-    SQL_STATISTICS(11),
-
     /// Sorted blocks of rows that a shard takes without a transaction.
     INGESTS(11),
 

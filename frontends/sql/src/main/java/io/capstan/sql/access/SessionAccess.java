@@ -79,6 +79,10 @@ public final class SessionAccess {
         if (policy != null) rules(before).forRemoval(oid).forEach(policy::require);
     }
 
+    public boolean allows(Privilege privilege, CatalogEntry entry) {
+        return has(user, privilege, entry);
+    }
+
     public boolean has(String role, Privilege privilege, CatalogEntry entry) {
         return policy == null
                 || names().ofEntry(entry)

@@ -28,6 +28,11 @@ public interface Namespace {
         return Integer.MAX_VALUE;
     }
 
+    /// Empty where only expressions are bound, and no queries.
+    default Optional<PlanningContext> planning() {
+        return Optional.empty();
+    }
+
     /// Used to check literals such as `'t'::regclass` while a statement is bound.
     TypeContext typeContext();
 }

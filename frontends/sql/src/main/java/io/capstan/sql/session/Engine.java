@@ -16,6 +16,9 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.statistics.AutoAnalyzer;
+import io.capstan.sql.table.statistics.SessionStatistics;
+import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
@@ -29,6 +32,8 @@ import java.util.Optional;
 public final class Engine {
     private final Environment environment;
     private final CatalogCache catalogs = new CatalogCache();
+    private final StatisticsCache statistics = new StatisticsCache();
+    private final AutoAnalyzer analyzer = new AutoAnalyzer(statistics);
 
     public Engine(Environment environment) {
         this.environment = environment;
@@ -64,6 +69,7 @@ public final class Engine {
                         request,
                         environment,
                         database,
+                        new SessionStatistics(database, statistics),
                         settings,
                         deadline,
                         policy,
@@ -94,13 +100,22 @@ public final class Engine {
     /// whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
         boolean finished = true;
-        for (String name : KeyspaceNames.databases(store.keyspacesAtHand()))
-            finished &=
-                    new StorageCleaner(
-                                    new Database(
-                                            store, name, catalogs, limit, environment::unixMicros))
-                            .run();
+        for (Database database : databases(store, limit))
+            finished &= new StorageCleaner(database).run();
         return finished;
+    }
+
+    /// Analyzes the tables that have changed enough, and removes the statistics of dropped ones. A
+    /// node calls this in the background, soon after writes and never twice at once. Returns
+    /// whether nothing is left for a later call.
+    public boolean updateStatistics(KvDatabase store, WaitLimit limit) {
+        return analyzer.run(databases(store, limit));
+    }
+
+    private List<Database> databases(KvDatabase store, WaitLimit limit) {
+        return KeyspaceNames.databases(store.keyspacesAtHand()).stream()
+                .map(name -> new Database(store, name, catalogs, limit, environment::unixMicros))
+                .toList();
     }
 
     private static boolean isAdministrator(String user, Optional<AccessPolicy> policy) {

@@ -49,7 +49,7 @@ final class ExplainCommand {
         }
     }
 
-    private static boolean isOn(Option option) {
+    static boolean isOn(Option option) {
         return option.value() == null
                 || (Boolean) TextFormat.parse(SqlType.BOOL, option.value(), TypeContext.UTC);
     }

@@ -14,14 +14,19 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.statistics.SessionStatistics;
+import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Sequences;
@@ -40,8 +45,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The session as its statements see it.
-final class SessionContext implements WriteContext {
+final class SessionContext implements WriteContext, PlanningContext {
     private final Database database;
+    private final SessionStatistics statistics;
     private final Settings settings;
     private final StatementDeadline deadline;
     private final TransactionState state;
@@ -57,6 +63,7 @@ final class SessionContext implements WriteContext {
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
     private @Nullable SqlCatalog shownCatalog;
+    private @Nullable Map<Integer, StatisticsSummary> shownStatistics;
     private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
     private boolean repeatable;
@@ -66,6 +73,7 @@ final class SessionContext implements WriteContext {
             OpenSessionRequest request,
             Environment environment,
             Database database,
+            SessionStatistics statistics,
             Settings settings,
             StatementDeadline deadline,
             Optional<AccessPolicy> policy,
@@ -76,12 +84,17 @@ final class SessionContext implements WriteContext {
         this.policy = policy;
         this.access = new SessionAccess(policy, request.user(), this);
         this.database = database;
+        this.statistics = statistics;
         this.settings = settings;
         this.deadline = deadline;
         long sessionBits = environment.randomLong();
         this.state =
                 new TransactionState(
-                        database, settings, deadline, new AdvisoryLocks(database, sessionBits));
+                        database,
+                        statistics,
+                        settings,
+                        deadline,
+                        new AdvisoryLocks(database, sessionBits));
         this.sequences = new Sequences(database);
         this.accounting = new MemoryAccounting(environment.memory(), state);
         this.rowIds = new RowIds(sessionBits);
@@ -146,6 +159,7 @@ final class SessionContext implements WriteContext {
         accounting.beginAttempt();
         writes = null;
         shownCatalog = null;
+        shownStatistics = null;
         functionUsedCatalog = false;
         repeatable = true;
         restartable = mayRestart;
@@ -180,6 +194,12 @@ final class SessionContext implements WriteContext {
         return shownCatalog;
     }
 
+    Map<Integer, StatisticsSummary> shownStatistics() {
+        if (shownStatistics == null)
+            shownStatistics = statistics.summaries(settings.parsed().level());
+        return shownStatistics;
+    }
+
     boolean functionUsedCatalog() {
         return functionUsedCatalog;
     }
@@ -200,7 +220,12 @@ final class SessionContext implements WriteContext {
         if (names == null || !names.isFor(catalog, searchPath)) {
             writableTables.clear();
             shownCatalog = null;
-            names = new CatalogNamespace(catalog, searchPath, database, new BuiltInNames(values));
+            names =
+                    new CatalogNamespace(
+                            catalog,
+                            searchPath,
+                            database,
+                            new BuiltInNames(values, Optional.of(this)));
         }
         return names;
     }
@@ -233,6 +258,23 @@ final class SessionContext implements WriteContext {
     }
 
     @Override
+    public SessionStatistics statistics() {
+        return statistics;
+    }
+
+    @Override
+    public TableStatistics statisticsOf(BaseTable table) {
+        return table instanceof StoredTable stored
+                ? statistics.of(stored.definition())
+                : TableStatistics.UNKNOWN;
+    }
+
+    @Override
+    public boolean isEnabled(String setting) {
+        return settings.get(setting).equals("on");
+    }
+
+    @Override
     public Sequences sequences() {
         return sequences;
     }
@@ -262,7 +304,8 @@ final class SessionContext implements WriteContext {
     }
 
     /// The functions and system tables that every database has.
-    private record BuiltInNames(TypeContext typeContext) implements Namespace {
+    private record BuiltInNames(TypeContext typeContext, Optional<PlanningContext> planning)
+            implements Namespace {
         @Override
         public Optional<Relation> relation(@Nullable String schema, String name) {
             return schema == null ? Optional.empty() : SystemCatalog.relation(schema, name);

@@ -7,6 +7,7 @@ import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -16,6 +17,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.type.TypeKind;
 import java.time.ZoneId;
@@ -179,6 +181,16 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public FunctionCatalog functionCatalog() {
         return SessionFunctions.CATALOG;
+    }
+
+    @Override
+    public StatisticsSummary statisticsSummary(int tableOid) {
+        return context.shownStatistics().getOrDefault(tableOid, StatisticsSummary.NONE);
+    }
+
+    @Override
+    public Map<Integer, List<ColumnStatistics>> columnStatistics() {
+        return context.statistics().columns(context.settings().parsed().level());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -33,6 +34,7 @@ final class TransactionState {
             Settings.Snapshot settings) {}
 
     private final Database database;
+    private final SessionStatistics statistics;
     private final Settings settings;
     private final StatementDeadline deadline;
     private final AdvisoryLocks advisoryLocks;
@@ -46,12 +48,14 @@ final class TransactionState {
 
     TransactionState(
             Database database,
+            SessionStatistics statistics,
             Settings settings,
             StatementDeadline deadline,
             AdvisoryLocks advisoryLocks) {
         this.advisoryLocks = advisoryLocks;
         this.tableLocks = new TableLocks(database, advisoryLocks.token());
         this.database = database;
+        this.statistics = statistics;
         this.settings = settings;
         this.deadline = deadline;
     }
@@ -234,5 +238,6 @@ final class TransactionState {
         tableLocks.releaseAll();
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
+        statistics.endTransaction(committed);
     }
 }

@@ -65,7 +65,7 @@ final class RelationTables {
                 .constant("relfilenode", OID, 0)
                 .constant("reltablespace", OID, 0)
                 .constant("relpages", INT4, 0)
-                .constant("reltuples", FLOAT4, -1f)
+                .lookup("reltuples", FLOAT4, StatisticsViews::analyzedRows)
                 .constant("relallvisible", INT4, 0)
                 .constant("reltoastrelid", OID, 0)
                 .column("relhasindex", BOOL, RelationTables::hasIndex)

@@ -6,17 +6,32 @@ import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
+import io.capstan.core.access.Privilege;
+import io.capstan.sql.relation.ColumnStatistics;
+import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.time.DateTimes;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The `pg_stat_*` and `pg_statio_*` views of tables and indexes. Tools use them to list relations.
+/// `pg_stats`, and the `pg_stat_*` and `pg_statio_*` views of tables and indexes.
 ///
-/// Capstan counts nothing per relation, so the figures are NULL. A zero would tell a monitoring
+/// Capstan counts no scans or blocks, so those figures are NULL. A zero would tell a monitoring
 /// query that an index is unused and can be dropped.
 final class StatisticsViews {
+    private record AnalyzedColumn(RelationInfo.Table table, ColumnStatistics statistics) {}
+
     private StatisticsViews() {}
 
     static List<SystemTable<?>> all() {
         return List.of(
+                pgStats(),
                 tableUse("pg_stat_all_tables", 12_142),
                 tableUse("pg_stat_user_tables", 12_161),
                 tableReads("pg_statio_all_tables", 12_170),
@@ -31,13 +46,111 @@ final class StatisticsViews {
         return tables(name, oid)
                 .nulls(INT8, "seq_scan", "seq_tup_read", "idx_scan", "idx_tup_fetch")
                 .nulls(INT8, "n_tup_ins", "n_tup_upd", "n_tup_del", "n_tup_hot_upd")
-                .nulls(INT8, "n_live_tup", "n_dead_tup")
-                .nulls(INT8, "n_mod_since_analyze", "n_ins_since_vacuum")
+                .lookup(
+                        "n_live_tup",
+                        INT8,
+                        counted(now -> Math.max(0, now.rows() + now.addedRows())))
+                .nulls(INT8, "n_dead_tup")
+                .lookup("n_mod_since_analyze", INT8, counted(StatisticsSummary::changedRows))
+                .nulls(INT8, "n_ins_since_vacuum")
                 .nulls(TIMESTAMPTZ, "last_vacuum", "last_autovacuum")
-                .nulls(TIMESTAMPTZ, "last_analyze", "last_autoanalyze")
+                .lookup("last_analyze", TIMESTAMPTZ, summarized(all -> lastTime(all.manual())))
+                .lookup(
+                        "last_autoanalyze",
+                        TIMESTAMPTZ,
+                        summarized(all -> lastTime(all.automatic())))
                 .nulls(INT8, "vacuum_count", "autovacuum_count")
-                .nulls(INT8, "analyze_count", "autoanalyze_count")
+                .lookup("analyze_count", INT8, summarized(all -> all.manual().count()))
+                .lookup("autoanalyze_count", INT8, summarized(all -> all.automatic().count()))
                 .build();
+    }
+
+    private static BiFunction<CatalogObjects, RelationInfo.Table, @Nullable Object> summarized(
+            Function<StatisticsSummary, @Nullable Object> getter) {
+        return (objects, table) -> getter.apply(objects.session().statisticsSummary(table.oid()));
+    }
+
+    /// NULL until the present rows have been analyzed.
+    private static BiFunction<CatalogObjects, RelationInfo.Table, @Nullable Object> counted(
+            Function<StatisticsSummary, Object> getter) {
+        return (objects, table) -> current(objects, table).map(getter).orElse(null);
+    }
+
+    private static Optional<StatisticsSummary> current(
+            CatalogObjects objects, RelationInfo.Table table) {
+        return Optional.of(objects.session().statisticsSummary(table.oid()))
+                .filter(summary -> summary.countsRowsOf(table.definition()));
+    }
+
+    private static @Nullable Long lastTime(StatisticsSummary.Runs runs) {
+        return runs.count() == 0 ? null : DateTimes.fromUnixMicros(runs.lastUnixMicros());
+    }
+
+    /// `pg_class.reltuples`; -1 where it is unknown.
+    static float analyzedRows(CatalogObjects objects, RelationInfo relation) {
+        if (relation instanceof RelationInfo.Index index && index.definition().predicate() == null)
+            return analyzedRows(objects, index.table());
+        return relation instanceof RelationInfo.Table table
+                ? current(objects, table).map(summary -> (float) summary.rows()).orElse(-1f)
+                : -1;
+    }
+
+    /// The lists are `text[]`, which prints like PostgreSQL's `anyarray`.
+    private static SystemTable<?> pgStats() {
+        return inPgCatalog("pg_stats", 12_053, StatisticsViews::readableColumns)
+                .column("schemaname", NAME, row -> row.table().schema().name())
+                .column("tablename", NAME, row -> row.table().name())
+                .column("attname", NAME, row -> row.table().columnName(row.statistics().number()))
+                .flags(false, "inherited")
+                .column("null_frac", SqlType.FLOAT4, row -> (float) row.statistics().nullFraction())
+                .column("avg_width", SqlType.INT4, row -> row.statistics().averageBytes())
+                .column("n_distinct", SqlType.FLOAT4, row -> (float) row.statistics().distinct())
+                .lookup(
+                        "most_common_vals",
+                        SqlType.TEXT.array(),
+                        (objects, row) ->
+                                list(
+                                        row.statistics().commonValues(),
+                                        common -> text(objects, row, common.value())))
+                .column(
+                        "most_common_freqs",
+                        SqlType.FLOAT4.array(),
+                        row ->
+                                list(
+                                        row.statistics().commonValues(),
+                                        common -> (float) common.frequency()))
+                .lookup(
+                        "histogram_bounds",
+                        SqlType.TEXT.array(),
+                        (objects, row) ->
+                                list(
+                                        row.statistics().histogram(),
+                                        bound -> text(objects, row, bound)))
+                .nulls(SqlType.FLOAT4, "correlation")
+                .nulls(SqlType.TEXT.array(), "most_common_elems")
+                .nulls(SqlType.FLOAT4.array(), "most_common_elem_freqs", "elem_count_histogram")
+                .build();
+    }
+
+    /// The statistics show values of the rows, so they need the privilege to read those.
+    private static Stream<AnalyzedColumn> readableColumns(CatalogObjects objects) {
+        SystemSession session = objects.session();
+        Map<Integer, List<ColumnStatistics>> all = session.columnStatistics();
+        return objects.tables()
+                .filter(table -> current(objects, table).isPresent())
+                .filter(table -> session.has(session.user(), Privilege.READ, table.definition()))
+                .flatMap(table ->
+                        all.getOrDefault(table.oid(), List.of()).stream()
+                                .filter(column -> table.definition().position(column.number()) >= 0)
+                                .map(column -> new AnalyzedColumn(table, column)));
+    }
+
+    private static <T> @Nullable List<Object> list(List<T> items, Function<T, Object> shown) {
+        return items.isEmpty() ? null : items.stream().map(shown).toList();
+    }
+
+    private static String text(CatalogObjects objects, AnalyzedColumn column, Object value) {
+        return TextFormat.format(column.statistics().type(), value, objects.session());
     }
 
     private static SystemTable<?> tableReads(String name, int oid) {

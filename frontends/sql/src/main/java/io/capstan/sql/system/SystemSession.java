@@ -4,16 +4,19 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Map;
 
 /// What the system tables and functions need to know of the session that uses them.
-public interface SystemSession {
+public interface SystemSession extends TypeContext {
     /// A row of `pg_settings`.
     record Setting(String name, String value, String description) {}
 
@@ -64,4 +67,10 @@ public interface SystemSession {
     Map<Integer, Long> lastValues(List<SequenceDefinition> sequences);
 
     FunctionCatalog functionCatalog();
+
+    /// Read once for a statement.
+    StatisticsSummary statisticsSummary(int tableOid);
+
+    /// By the oid of their table.
+    Map<Integer, List<ColumnStatistics>> columnStatistics();
 }

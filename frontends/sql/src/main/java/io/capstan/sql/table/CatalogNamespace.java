@@ -7,6 +7,7 @@ import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
@@ -91,6 +92,11 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public FunctionCatalog functions() {
         return builtIns.functions();
+    }
+
+    @Override
+    public Optional<PlanningContext> planning() {
+        return builtIns.planning();
     }
 
     @Override

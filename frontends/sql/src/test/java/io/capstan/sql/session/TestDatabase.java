@@ -10,6 +10,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.store.MemoryKvDatabase;
+import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.type.TextFormat;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -103,6 +104,21 @@ public final class TestDatabase {
 
     public SqlEngine engine() {
         return (request, itsClient) -> engine.open(store, request, itsClient);
+    }
+
+    /// One run of the node's background job. Returns whether nothing is left.
+    public boolean updateStatistics() {
+        return engine.updateStatistics(
+                store,
+                new WaitLimit() {
+                    @Override
+                    public void check() {}
+
+                    @Override
+                    public long lockTimeoutMillis() {
+                        return 0;
+                    }
+                });
     }
 
     public SqlSession session() {

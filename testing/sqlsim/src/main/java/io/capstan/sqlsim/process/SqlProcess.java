@@ -119,6 +119,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         engine.removeUnusedStorage(store, limit);
     }
 
+    /// One run of the job that keeps statistics current.
+    public void updateStatistics(WaitLimit limit) {
+        engine.updateStatistics(store, limit);
+    }
+
     @Override
     public Address address() {
         return Address.parse(node.name() + ":7400");

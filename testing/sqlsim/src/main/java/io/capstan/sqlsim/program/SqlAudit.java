@@ -62,6 +62,27 @@ public final class SqlAudit {
                 () -> "the database is damaged: " + damage);
     }
 
+    /// After an ANALYZE that no write has followed, each table's statistics count its rows.
+    public void checkStatistics() {
+        String tables =
+                "SELECT relid::regclass::text, reltuples::bigint"
+                        + " FROM pg_stat_user_tables JOIN pg_class ON oid = relid"
+                        + " WHERE relid::int8 < 1 << 30";
+        for (List<String> table : attempt.execute(tables).rows()) {
+            String rows =
+                    query("SELECT count(*) FROM " + table.get(0)).rows().getFirst().getFirst();
+            require(
+                    rows.equals(table.get(1)),
+                    ViolationCollector.INDEX,
+                    () ->
+                            "the statistics "
+                                    + table
+                                    + " are those of a table with "
+                                    + rows
+                                    + " rows");
+        }
+    }
+
     SqlConnection.Answer query(String sql) {
         return attempt.execute(sql);
     }

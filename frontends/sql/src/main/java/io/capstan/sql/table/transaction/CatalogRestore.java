@@ -79,6 +79,10 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
         unusedUntilMicros.forEach((keyspace, micros) ->
                 write(StorageCleaner.retired(keyspace), Bytes.ofLong(micros)));
         write(StorageKeys.SETTINGS, saved.row(StorageKeys.SETTINGS));
+        for (StoredStatistics.Part part : StoredStatistics.Part.values()) {
+            present.rows(part.prefix()).keySet().forEach(key -> write(key, null));
+            saved.rows(part.prefix()).forEach(this::write);
+        }
         Bytes savedId = saved.row(StorageKeys.NEXT_ID);
         Bytes presentId = present.row(StorageKeys.NEXT_ID);
         if (savedId != null && (presentId == null || savedId.longAt(0) > presentId.longAt(0)))

@@ -143,7 +143,7 @@ public final class Database {
         return catalog;
     }
 
-    long unixMicros() {
+    public long unixMicros() {
         return unixMicros.getAsLong();
     }
 

@@ -13,6 +13,8 @@ public final class StorageKeys {
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes GARBAGE = internal('g');
     static final Bytes SETTINGS = internal('p');
+    static final Bytes STATISTICS_SUMMARIES = internal('a');
+    static final Bytes COLUMN_STATISTICS = internal('d');
     static final Bytes TABLE_VERSIONS = internal('t');
     static final Bytes COPY_LISTS = internal('x');
     private static final Bytes SEQUENCE_COUNTERS = internal('s');

@@ -49,6 +49,7 @@ public final class StatementWrites {
         return (List<@Nullable Object[]> rows) -> {
             for (@Nullable Object[] row : rows) rules.validate(row);
             load.add(rows);
+            context.statistics().rowsChanged(definition, rows.size(), rows.size());
             for (@Nullable Object[] row : rows)
                 foreignKeys.rowChanged(table, new RowChange(null, row));
         };
@@ -65,7 +66,8 @@ public final class StatementWrites {
                 new WriteBuffer(
                         context.memory(),
                         context.transaction().writeTarget(definition, definition.storageIds()));
-        return new TableWriter(table, new RowRules(table, context), buffer, foreignKeys);
+        return new TableWriter(
+                table, new RowRules(table, context), buffer, foreignKeys, context.statistics());
     }
 
     /// Hands the writes to the transaction, and enforces the foreign keys.

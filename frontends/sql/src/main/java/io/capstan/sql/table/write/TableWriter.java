@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -24,9 +25,15 @@ public final class TableWriter {
     private final RowRules rules;
     private final WriteBuffer buffer;
     private final ForeignKeyChecks foreignKeys;
+    private final SessionStatistics statistics;
 
     TableWriter(
-            WritableTable table, RowRules rules, WriteBuffer buffer, ForeignKeyChecks foreignKeys) {
+            WritableTable table,
+            RowRules rules,
+            WriteBuffer buffer,
+            ForeignKeyChecks foreignKeys,
+            SessionStatistics statistics) {
+        this.statistics = statistics;
         this.table = table;
         this.stored = table.stored();
         this.rules = rules;
@@ -58,11 +65,14 @@ public final class TableWriter {
             addKeysToLock(keyed.getLast(), uniqueKeys);
         }
         buffer.lock(uniqueKeys);
+        int addedRows = 0;
         for (KeyedChange change : keyed) {
             if (change.before() != null) remove(change.before(), change.after());
             if (change.after() != null) add(change.after(), change.before());
+            addedRows += change.before() == null ? 1 : change.after() == null ? -1 : 0;
         }
         for (RowChange change : changes) foreignKeys.rowChanged(table, change);
+        statistics.rowsChanged(table.definition(), changes.size(), addedRows);
     }
 
     /// The keys of the rows that have, in the snapshot, a new row's values in a secondary index.

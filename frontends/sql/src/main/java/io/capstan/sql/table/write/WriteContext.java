@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
+import io.capstan.sql.table.statistics.SessionStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
@@ -12,6 +13,8 @@ public interface WriteContext extends TableContext {
     StatementWrites writes();
 
     DeferredChecks deferredChecks();
+
+    SessionStatistics statistics();
 
     /// The table, which belongs to the catalog of [#names], with its expressions bound.
     WritableTable writable(TableDefinition table);

@@ -1,0 +1,146 @@
+package io.capstan.sql.table.statistics;
+
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.StoredStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// The background job of one node that keeps statistics current. One thread at a time calls it.
+///
+/// Each node counts the rows that its own sessions change, and now and then adds them to the stored
+/// summary. Whichever node finds the sum too high analyzes the table. A run sends no request unless
+/// the catalog has changed, or a count or a postponed table is due.
+public final class AutoAnalyzer {
+    /// After a failure, a database waits this long.
+    private static final long RETRY_MICROS = 10_000_000;
+
+    /// The catalog and the summaries that the last complete run left.
+    private record Seen(long catalogVersion, Map<Integer, StatisticsSummary> summaries) {
+        static final Seen NOTHING = new Seen(-1, new TreeMap<>());
+
+        StatisticsSummary summaryOf(TableDefinition table) {
+            return summaries.getOrDefault(table.oid(), StatisticsSummary.NONE);
+        }
+    }
+
+    private final StatisticsCache cache;
+    private final Map<String, Seen> seenByDatabase = new TreeMap<>();
+    private final Map<String, Long> retryAtMicros = new TreeMap<>();
+
+    public AutoAnalyzer(StatisticsCache cache) {
+        this.cache = cache;
+    }
+
+    /// Returns whether nothing is left for a later run. A database that fails holds up no other.
+    public boolean run(List<Database> databases) {
+        List<String> names = databases.stream().map(Database::name).toList();
+        for (String name : seenByDatabase.keySet()) {
+            if (!names.contains(name)) cache.forget(name, _ -> true);
+        }
+        seenByDatabase.keySet().retainAll(names);
+        retryAtMicros.keySet().retainAll(names);
+        boolean finished = true;
+        for (Database database : databases) finished &= attempt(database, () -> run(database));
+        return finished;
+    }
+
+    private boolean run(Database database) {
+        if (database.unixMicros() < retryAtMicros.getOrDefault(database.name(), 0L)) return false;
+        Seen seen = seenByDatabase.getOrDefault(database.name(), Seen.NOTHING);
+        long dueAtMicros = nextWorkMicros(database, seen);
+        if (dueAtMicros > database.unixMicros()) return dueAtMicros == AnalysisRule.NEVER;
+        var stored = new StoredStatistics(database);
+        Seen found = read(seen.catalogVersion(), stored);
+        SqlCatalog catalog = stored.readCatalog();
+        removeUnused(found.summaries().keySet(), catalog, database, cache);
+        boolean complete = true;
+        for (TableDefinition table : catalog.tables())
+            complete &=
+                    attempt(
+                            database,
+                            () -> update(new AnalysisRule(table, catalog), found, database));
+        Seen left = read(complete ? catalog.version() : seen.catalogVersion(), stored);
+        seenByDatabase.put(database.name(), left);
+        return nextWorkMicros(database, left) == AnalysisRule.NEVER;
+    }
+
+    private long nextWorkMicros(Database database, Seen seen) {
+        SqlCatalog catalog = database.cachedCatalog();
+        if (catalog.version() > seen.catalogVersion()) return 0;
+        long earliest = AnalysisRule.NEVER;
+        for (TableDefinition table : catalog.tables()) {
+            var rule = new AnalysisRule(table, catalog);
+            Changes unreported = cache.unreported(database.name(), table.oid());
+            if (rule.isWorthReporting(seen.summaryOf(table), unreported.changedRows())) return 0;
+            earliest = Math.min(earliest, dueAtMicros(rule, seen, unreported));
+        }
+        return earliest;
+    }
+
+    private static long dueAtMicros(AnalysisRule rule, Seen seen, Changes unreported) {
+        return rule.dueAtMicros(
+                seen.summaryOf(rule.table()).plus(unreported),
+                unreported.changedRows(),
+                rule.table().version() > seen.catalogVersion());
+    }
+
+    private boolean update(AnalysisRule rule, Seen seen, Database database) {
+        TableDefinition table = rule.table();
+        var stored = new StoredStatistics(database);
+        Changes unreported = cache.unreported(database.name(), table.oid());
+        if (dueAtMicros(rule, seen, unreported) <= database.unixMicros()) {
+            Analysis analysis =
+                    Analysis.of(
+                            table, page -> stored.scanCommitted(table, page), unreported, database);
+            CachedStatistics cached = cache.of(database.name(), table.oid());
+            // A new table that is still empty will not stay so.
+            if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))
+                analysis.publish(true, database, cached);
+            else cached.reported(unreported);
+        } else if (rule.isWorthReporting(seen.summaryOf(table), unreported.changedRows())) {
+            var _ =
+                    stored.update(
+                            table,
+                            old -> StatisticsSummary.decode(old).plus(unreported).encode(),
+                            null);
+            cache.of(database.name(), table.oid()).reported(unreported);
+        }
+        return true;
+    }
+
+    private static Seen read(long catalogVersion, StoredStatistics stored) {
+        Map<Integer, StatisticsSummary> summaries = new TreeMap<>();
+        stored.readAll(StoredStatistics.Part.SUMMARY, null)
+                .forEach((oid, row) -> summaries.put(oid, StatisticsSummary.decode(row)));
+        return new Seen(catalogVersion, summaries);
+    }
+
+    /// The catalog must have been read after the oids, or it may lack a table that is new.
+    static void removeUnused(
+            Set<Integer> storedOids, SqlCatalog catalog, Database database, StatisticsCache cache) {
+        for (int oid : storedOids) {
+            if (catalog.entry(oid).isPresent()) continue;
+            new StoredStatistics(database).remove(oid);
+            cache.forget(database.name(), cached -> cached == oid);
+        }
+    }
+
+    /// A shard may be unavailable, a database in a restore, or a row damaged.
+    private boolean attempt(Database database, Supplier<Boolean> work) {
+        database.waitLimit().check();
+        try {
+            return work.get();
+        } catch (KvException | SqlException | MalformedDataException _) {
+            retryAtMicros.put(database.name(), database.unixMicros() + RETRY_MICROS);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.capstan.sql.table.statistics;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.store.KvPage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/// A uniform sample of a table's rows, and their exact number, from one pass.
+///
+/// It keeps the rows whose keys have the smallest hashes. That needs no random numbers, so the same
+/// rows always give the same statistics, and the sample can shrink when rows turn out to be wide.
+final class RowSample {
+    /// As in PostgreSQL. With more rows or bytes, those with the largest hashes are dropped.
+    private static final int MAX_ROWS = 30_000;
+
+    private static final long MAX_BYTES = 8 << 20;
+
+    private record Kept(long hash, KvPage.Entry row) {
+        int bytes() {
+            return row.key().length() + row.value().length();
+        }
+    }
+
+    private final PriorityQueue<Kept> kept =
+            new PriorityQueue<>(Comparator.comparingLong(Kept::hash).reversed());
+    private long smallestDroppedHash = Long.MAX_VALUE;
+    private long keptBytes;
+    private long tableRows;
+
+    void add(KvPage.Entry row) {
+        tableRows++;
+        long hash = hash(row.key());
+        if (hash >= smallestDroppedHash) return;
+        var copy = new Kept(hash, new KvPage.Entry(row.key().compact(), row.value().compact()));
+        kept.add(copy);
+        keptBytes += copy.bytes();
+        while (kept.size() > MAX_ROWS || keptBytes > MAX_BYTES) {
+            Kept dropped = kept.remove();
+            keptBytes -= dropped.bytes();
+            smallestDroppedHash = dropped.hash();
+        }
+    }
+
+    long tableRows() {
+        return tableRows;
+    }
+
+    List<KvPage.Entry> rows() {
+        return kept.stream().map(Kept::row).toList();
+    }
+
+    /// FNV-1a, then the last step of SplitMix64, which spreads neighbouring keys.
+    private static long hash(Bytes key) {
+        long hash = 0xcbf29ce484222325L;
+        for (int i = 0; i < key.length(); i++) hash = (hash ^ (key.at(i) & 0xff)) * 0x100000001b3L;
+        hash = (hash ^ (hash >>> 30)) * 0xbf58476d1ce4e5b9L;
+        hash = (hash ^ (hash >>> 27)) * 0x94d049bb133111ebL;
+        return hash ^ (hash >>> 31);
+    }
+}

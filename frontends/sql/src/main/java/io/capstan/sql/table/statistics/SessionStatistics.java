@@ -1,0 +1,128 @@
+package io.capstan.sql.table.statistics;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.relation.ColumnStatistics;
+import io.capstan.sql.relation.TableStatistics;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.StoredStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Statistics as one session counts, collects and sees them. What its transaction has changed or
+/// found out about its own rows stays here until it commits.
+public final class SessionStatistics {
+    private final Database database;
+    private final StatisticsCache cache;
+    private final Map<Integer, Changes> uncommitted = new LinkedHashMap<>();
+    private final Map<Integer, Analysis> unpublished = new LinkedHashMap<>();
+
+    public SessionStatistics(Database database, StatisticsCache cache) {
+        this.database = database;
+        this.cache = cache;
+    }
+
+    /// Counts rows that a statement inserts, updates or deletes. `added` is inserted less deleted.
+    public void rowsChanged(TableDefinition table, long changed, long added) {
+        if (!table.storage().isKeyValueTable())
+            uncommitted.merge(table.oid(), new Changes(changed, added), Changes::plus);
+    }
+
+    /// For the planner. It may cost a round trip.
+    public TableStatistics of(TableDefinition table) {
+        if (table.storage().isKeyValueTable()) return TableStatistics.UNKNOWN;
+        long ownRows = uncommitted.getOrDefault(table.oid(), Changes.NONE).addedRows();
+        Analysis own = unpublished.get(table.oid());
+        return own != null && own.table().storage().id() == table.storage().id()
+                ? own.statistics().plus(ownRows)
+                : cached(table.oid()).current(table, ownRows, database);
+    }
+
+    /// ANALYZE. It reads outside the transaction, whose commit then has nothing to verify, unless
+    /// only the transaction sees the rows. Returns the numbers of rows as a text for the user.
+    public String analyze(TableDefinition table, SqlTransaction transaction) {
+        CachedStatistics cached = cached(table.oid());
+        boolean hasOwnRows =
+                uncommitted.containsKey(table.oid())
+                        || unpublished.containsKey(table.oid())
+                        || !StoredStatistics.hasRowsOf(database.cachedCatalog(), table);
+        Function<KvScan, KvPage> source =
+                hasOwnRows
+                        ? transaction.rows(table)::scan
+                        : page -> new StoredStatistics(database).scanCommitted(table, page);
+        Analysis analysis = Analysis.of(table, source, cached.unreported(), database);
+        if (hasOwnRows) {
+            uncommitted.remove(table.oid());
+            unpublished.put(table.oid(), analysis);
+        } else {
+            analysis.publish(false, database, cached);
+        }
+        return analysis.statistics().rows() + " rows, " + analysis.sampledRows() + " in sample";
+    }
+
+    /// The stored summaries by oid, with what only this node and this transaction know.
+    public Map<Integer, StatisticsSummary> summaries(@Nullable Consistency level) {
+        Map<Integer, StatisticsSummary> all = new TreeMap<>();
+        new StoredStatistics(database)
+                .readAll(StoredStatistics.Part.SUMMARY, level)
+                .forEach((oid, row) -> {
+                    Changes unreported = cache.unreported(database.name(), oid);
+                    all.put(oid, StatisticsSummary.decode(row).plus(unreported));
+                });
+        unpublished.forEach((oid, own) ->
+                all.put(oid, all.getOrDefault(oid, StatisticsSummary.NONE).after(own, false)));
+        return all;
+    }
+
+    /// The statistics of the columns, by the oid of their table.
+    public Map<Integer, List<ColumnStatistics>> columns(@Nullable Consistency level) {
+        Map<Integer, List<ColumnStatistics>> all = new TreeMap<>();
+        new StoredStatistics(database)
+                .readAll(StoredStatistics.Part.COLUMNS, level)
+                .forEach((oid, row) -> all.put(oid, ColumnStatisticsCodec.decode(row)));
+        unpublished.forEach((oid, own) -> all.put(oid, own.statistics().columns()));
+        return all;
+    }
+
+    /// Removes the statistics of dropped tables now, instead of in the background.
+    public void removeUnused() {
+        var stored = new StoredStatistics(database);
+        Set<Integer> oids = stored.readAll(StoredStatistics.Part.SUMMARY, null).keySet();
+        AutoAnalyzer.removeUnused(oids, stored.readCatalog(), database, cache);
+    }
+
+    /// Never fails. It waits for the store only if the transaction has analyzed its own rows.
+    public void endTransaction(boolean committed) {
+        if (uncommitted.isEmpty() && unpublished.isEmpty()) return;
+        if (committed) {
+            unpublished.values().forEach(this::publish);
+            uncommitted.forEach((oid, changes) -> cached(oid).count(changes));
+        }
+        uncommitted.clear();
+        unpublished.clear();
+    }
+
+    private void publish(Analysis analysis) {
+        CachedStatistics cached = cached(analysis.table().oid());
+        try {
+            analysis.publish(false, database, cached);
+        } catch (KvException | SqlException _) {
+            // The commit stands, and the background job analyzes the table again.
+            cached.count(new Changes(analysis.statistics().rows(), 0));
+        }
+    }
+
+    private CachedStatistics cached(int tableOid) {
+        return cache.of(database.name(), tableOid);
+    }
+}
