@@ -61,7 +61,9 @@ public final class Bytes implements Comparable<Bytes> {
 
     /// Eight bytes, most significant first.
     public static Bytes ofLong(long value) {
-        return wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+        byte[] array = new byte[Long.BYTES];
+        LONG.set(array, 0, value);
+        return wrap(array);
     }
 
     public int length() {

@@ -6,12 +6,12 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
-import java.util.List;
 
 /// A load that reaches the shards in blocks.
 final class ClusterIngest implements KvIngest {
@@ -30,7 +30,9 @@ final class ClusterIngest implements KvIngest {
                 new BlockWriter(
                         client,
                         table,
-                        block -> table.command(Requests.operation(List.of(), block)),
+                        block ->
+                                table.command(
+                                        new Command.EvaluatedWrite(Requests.UNNUMBERED, block)),
                         limit::check);
     }
 

@@ -92,9 +92,6 @@ public enum Feature {
     /// Scans that go backwards, or carry a program that the shard runs on its rows.
     ROW_PROGRAMS(11),
 
-    /// Sorted blocks of rows that a shard takes without a transaction.
-    INGESTS(11),
-
     /// SQL indexes that are written but not yet read. An older node would read them.
     CONCURRENT_INDEXES(11),
 

@@ -74,12 +74,12 @@ final class RoutedRequest {
     private static long bytes(Operation operation) {
         if (operation instanceof TransactionCommand step) return step.rows().bytes();
         long bytes = 0;
-        if (operation instanceof Command.ConditionalWrite(var _, var conditions, var mutations)) {
-            for (Condition each : conditions)
+        if (operation instanceof Command.ConditionalWrite write)
+            for (Condition each : write.conditions())
                 if (each instanceof Condition.ValueIs is) bytes += is.value().length();
-            for (Mutation each : mutations)
+        if (operation instanceof Command command)
+            for (Mutation each : command.writes())
                 if (each instanceof Mutation.Put put) bytes += put.value().length();
-        }
         return bytes;
     }
 

@@ -4,7 +4,6 @@ import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Partitioning;
@@ -88,6 +87,7 @@ public final class BlockWriter {
     private long bytesInFlight;
     private long nextListingNanos;
     private boolean needsListing = true;
+    private boolean wasListed;
 
     /// `whileWaiting` runs several times a second during every wait, and may end it by throwing.
     public BlockWriter(CapstanClient client, Table table, Sender sender, Runnable whileWaiting) {
@@ -132,11 +132,11 @@ public final class BlockWriter {
         while (!inFlight.isEmpty()) awaitOldest();
     }
 
-    /// A table whose shards cannot split needs no second listing, but cannot do without the first:
-    /// no node would divide its blocks.
+    /// Only the first listing is necessary: nodes divide blocks only at bounds that are newer than
+    /// the table.
     private void listShards() {
         sendOpen();
-        boolean splits = table.policy().has(Trait.SPLITS);
+
         try {
             List<ShardDescriptor> shards = client.catalog(LISTING).shards();
             open.tailMap(Bytes.EMPTY, false).clear();
@@ -144,8 +144,9 @@ public final class BlockWriter {
                 if (shard.table().equals(table.id()))
                     open.put(shard.range().from(), new OpenBlock());
         } catch (CapstanException unavailable) {
-            if (!splits) throw unavailable;
+            if (!wasListed) throw unavailable;
         }
+        wasListed = true;
         needsListing = false;
         nextListingNanos = client.runtime().monotonicNanos() + LISTING_INTERVAL.toNanos();
     }
@@ -160,9 +161,7 @@ public final class BlockWriter {
         openBytes -= block.bytes;
         block.rows.clear();
         block.bytes = 0;
-        needsListing |=
-                table.policy().has(Trait.SPLITS)
-                        && client.runtime().monotonicNanos() - nextListingNanos > 0;
+        needsListing |= client.runtime().monotonicNanos() - nextListingNanos > 0;
     }
 
     private boolean isWindowFull() {

@@ -26,6 +26,7 @@ final class TextRowFormat extends LineFormat {
     @Override
     @Nullable Bytes decode(Bytes written, int column) {
         if (written.equals(nullText)) return null;
+        if (!hasEscape(written)) return written;
         ByteBuffer in = written.asBuffer();
         WireWriter value = new WireWriter(written.length());
         while (in.hasRemaining()) {
@@ -34,6 +35,11 @@ final class TextRowFormat extends LineFormat {
             else if (in.hasRemaining()) value.u8(readEscape(in));
         }
         return value.view(0);
+    }
+
+    private static boolean hasEscape(Bytes written) {
+        for (int i = 0; i < written.length(); i++) if (written.at(i) == '\\') return true;
+        return false;
     }
 
     private static int readEscape(ByteBuffer in) {

@@ -25,7 +25,8 @@ record VacuumCommands(SessionContext context) {
         List<Relation> named = find(vacuum.tables());
         if (isOn(vacuum.options())) analyze(named, false);
         context.statistics().removeUnused();
-        if (!new StorageCleaner(context.database()).removeGarbage())
+        // Storage that a table has left behind belongs to no table any more.
+        if (vacuum.tables().isEmpty() && !new StorageCleaner(context.database()).removeGarbage())
             context.settings()
                     .notice(Notice.of("VACUUM stopped early because a schema change is running"));
     }
