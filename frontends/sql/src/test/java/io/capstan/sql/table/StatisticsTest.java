@@ -114,7 +114,11 @@ class StatisticsTest implements Environment {
         assertThat(stored("a"))
                 .containsExactly(
                         "0000400102fa3c41030000000000000000000100060a24181e4000000000000000000000");
-        assertThat(stored("d")).containsExactly("");
+        assertThat(stored("d"))
+                .containsExactly(
+                        "0301170000000004bf8000000003020102020203"
+                                + "02190000000002beaaaaab0102623f80000000"
+                                + "03173eaaaaab04beaaaaab0102013f2aaaab00");
     }
 
     private void insert(int first, int last) {
