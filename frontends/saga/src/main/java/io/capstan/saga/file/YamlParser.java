@@ -27,7 +27,7 @@ final class YamlParser {
     /// More aliases of lists and mappings are refused.
     private static final int MAX_ALIASES = 256;
 
-    private static final Pattern SPECIAL_INDENT = Pattern.compile("(?m)^ *[\\p{Zs}&&[^ ]]");
+    private static final Pattern SPECIAL_SPACE = Pattern.compile("(?m)^[ -]*(\\w+:)?[\\p{Zs}&&[^ ]]");
 
     private YamlParser() {}
 
@@ -56,11 +56,11 @@ final class YamlParser {
 
     private static MalformedFileException explain(MarkedYAMLException error, String text) {
         // To YAML it is a letter, so the error comes in a later line.
-        Matcher special = SPECIAL_INDENT.matcher(text);
+        Matcher special = SPECIAL_SPACE.matcher(text);
         if (special.find())
             return new MalformedFileException(
                     FileText.lineAt(text, special.start()),
-                    "this line is indented with a special space; replace it with ordinary ones");
+                    "this line has a special space where YAML needs an ordinary one; replace it");
         Mark begun = Objects.requireNonNullElse(error.getContextMark(), error.getProblemMark());
         // The parser notices only later that a quote or a colon is missing.
         boolean noticedLater =

@@ -89,6 +89,7 @@ class SagaFileTest {
     void whatAnEditorHidesIsNamed() {
         refused("    pivot", "\tpivot", "a tab");
         refused("    pivot", "\u00a0\u00a0\u00a0\u00a0pivot", "special space");
+        refused("pivot: ", "pivot:\u00a0", "special space");
         refused("pivot", "piv\u0001ot", "U+0001");
         refused("  - name: miles", "---\nname: next\n#", "a second document");
         assertThat(refusal(() -> SagaFile.parse("name: a\n# Zürich".getBytes(ISO_8859_1))))
