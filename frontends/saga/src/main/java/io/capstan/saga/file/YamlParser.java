@@ -27,7 +27,8 @@ final class YamlParser {
     /// More aliases of lists and mappings are refused.
     private static final int MAX_ALIASES = 256;
 
-    private static final Pattern SPECIAL_SPACE = Pattern.compile("(?m)^[ -]*(\\w+:)?[\\p{Zs}&&[^ ]]");
+    private static final Pattern SPECIAL_SPACE =
+            Pattern.compile("(?m)^[ -]*(\\w+:)?[\\p{Zs}&&[^ ]]");
 
     private YamlParser() {}
 
