@@ -60,6 +60,8 @@ public final class ClusterStore implements KvDatabase {
     private final HeldVersions heldVersions;
     private final RowUpdates updates;
     private final RecentOutages outages;
+    private final LoopWaits loop;
+    private final RememberedProofs proofs = new RememberedProofs();
 
     /// Creates a store that calls `onWrite` whenever it commits or sends a write.
     public ClusterStore(
@@ -81,18 +83,25 @@ public final class ClusterStore implements KvDatabase {
         this.onWrite = onWrite;
         updates = new RowUpdates(this, client.runtime());
         outages = new RecentOutages(client.runtime());
+        loop = new LoopWaits(client.runtime());
     }
 
     @Override
     public KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
         Transaction transaction =
-                keyspaces.call(() -> client.begin(options(isolation, readOnly, level)));
+                keyspaces.callOnAnyThread(() -> client.begin(options(isolation, readOnly, level)));
         heldVersions.follow(transaction);
         Function<WaitLimit, KvTransaction> ordinary =
                 wait ->
                         new ClusterTransaction(
-                                transaction, isolation, keyspaces, copies, wait, onWrite);
+                                transaction,
+                                isolation,
+                                keyspaces,
+                                copies,
+                                proofs,
+                                new StepWaiter(transaction, wait, loop),
+                                onWrite);
         return level instanceof Consistency.Eventual
                 ? new EventualTransaction(
                         keyspaces, outages, client.runtime(), isolation, limit, ordinary)
@@ -240,6 +249,7 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public @Nullable Bytes getAndUpdate(
             String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+        keyspaces.requireThread();
         return updates.getAndUpdate(keyspace, key, change, limit);
     }
 

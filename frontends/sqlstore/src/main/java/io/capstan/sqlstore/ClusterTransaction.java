@@ -16,7 +16,6 @@ import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
-import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.ArrayList;
@@ -24,10 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction of the cluster in the form that the SQL engine uses.
+///
+/// On the event loop it reads and locks keys, commits and rolls back, by [suspending][StepWaiter]
+/// the caller. All else that waits needs a thread, which [Keyspaces#call] sees to.
 final class ClusterTransaction implements KvTransaction {
+    private record Lock(String keyspace, List<Bytes> keys, KvTransaction.LockMode mode) {}
+
     private final Transaction transaction;
     private final Keyspaces keyspaces;
     private final TransactionTables tables;
@@ -38,27 +43,31 @@ final class ClusterTransaction implements KvTransaction {
     private final Runnable onWrite;
     private boolean needsNewSavepoint = true;
     private boolean hasWritten;
+    private boolean hasLocked;
 
     ClusterTransaction(
             Transaction transaction,
             Isolation isolation,
             Keyspaces keyspaces,
             VersionCopies copies,
-            WaitLimit limit,
+            RememberedProofs proofs,
+            StepWaiter waiter,
             Runnable onWrite) {
         this.onWrite = onWrite;
         this.transaction = transaction;
         this.keyspaces = keyspaces;
         tables = new TransactionTables(keyspaces);
-        waiter = new StepWaiter(transaction, limit);
+        this.waiter = waiter;
         shards = new TransactionShards(copies, tables);
-        expectations = new ExpectedRowChecks(transaction, isolation, tables, shards, waiter);
+        expectations =
+                new ExpectedRowChecks(transaction, isolation, tables, shards, proofs, waiter);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
 
     @Override
     public void beginStatement() {
+        waiter.forgetSuspended();
         transaction.beginStatement();
     }
 
@@ -69,7 +78,7 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
-        return valuesOf(keys, keyspaces.call(() -> verifyAndRead(keyspace, keys)));
+        return valuesOf(keys, suspendable(() -> verifyAndRead(keyspace, keys)));
     }
 
     /// The engine reads the key that never exists only to verify what it expects. The shard that it
@@ -121,6 +130,7 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public @Nullable Bytes lockNoWait(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        waiter.requireThread();
         return lockKeys(keyspace, List.of(key), mode, WaitPolicy.NOWAIT).getFirst();
     }
 
@@ -134,13 +144,24 @@ final class ClusterTransaction implements KvTransaction {
         var clusterMode = mode == KvTransaction.LockMode.SHARED ? SHARED : EXCLUSIVE;
         if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
         LockedRows locked =
-                read(
-                        keyspace,
-                        table ->
-                                waiter.await(
-                                        transaction.lockAsync(table, keys, clusterMode, policy)));
+                suspendable(() -> {
+                    if (!hasLocked && !hasWritten && keys.size() == 1 && policy == WaitPolicy.WAIT)
+                        expectations.verifyAndTryLock(keyspace, keys.getFirst(), clusterMode);
+                    expectations.verify();
+                    Table table = tables.get(keyspace);
+                    hasLocked = true;
+                    return waiter.await(
+                            new Lock(keyspace, keys, mode),
+                            () -> transaction.lockAsync(table, keys, clusterMode, policy));
+                });
         keys.forEach(key -> shards.lock(keyspace, key));
         return valuesOf(keys, locked.rows());
+    }
+
+    private <T> T suspendable(Supplier<T> steps) {
+        T result = keyspaces.callOnAnyThread(steps);
+        waiter.forgetSuspended();
+        return result;
     }
 
     private ScanPage read(KvScan scan, Function<Table, ScanPage> step) {
@@ -168,7 +189,7 @@ final class ClusterTransaction implements KvTransaction {
     public void put(String keyspace, Bytes key, Bytes value) {
         needsNewSavepoint = true;
         hasWritten = true;
-        keyspaces.run(() -> {
+        keyspaces.runOnAnyThread(() -> {
             transaction.put(tables.get(keyspace), key, value);
             shards.write(keyspace, key);
         });
@@ -178,7 +199,7 @@ final class ClusterTransaction implements KvTransaction {
     public void delete(String keyspace, Bytes key) {
         needsNewSavepoint = true;
         hasWritten = true;
-        keyspaces.run(() -> {
+        keyspaces.runOnAnyThread(() -> {
             transaction.delete(tables.get(keyspace), key);
             shards.write(keyspace, key);
         });
@@ -193,14 +214,18 @@ final class ClusterTransaction implements KvTransaction {
     /// number.
     @Override
     public int savepoint() {
-        if (needsNewSavepoint) savepoints.add(keyspaces.call(transaction::savepoint));
+        if (needsNewSavepoint) savepoints.add(keyspaces.callOnAnyThread(transaction::savepoint));
         needsNewSavepoint = false;
         return savepoints.size() - 1;
     }
 
     @Override
     public void rollbackTo(int savepoint) {
-        keyspaces.run(() -> transaction.rollbackTo(savepoints.get(savepoint)));
+        expectations.forgetPending();
+        keyspaces.runOnAnyThread(() -> {
+            waiter.resume();
+            transaction.rollbackTo(savepoints.get(savepoint));
+        });
         savepoints.subList(savepoint + 1, savepoints.size()).clear();
         needsNewSavepoint = false;
     }
@@ -217,19 +242,26 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public void commit() {
-        if (hasWritten) onWrite.run();
         try {
-            keyspaces.run(expectations::requireAtCommit);
-            keyspaces.run(() -> shards.deleteCopies(transaction, waiter));
-            keyspaces.run(waiter::commit);
+            if (!waiter.hasBegunCommit()) keyspaces.runOnAnyThread(this::prepareCommit);
+            keyspaces.runOnAnyThread(waiter::commit);
         } catch (RuntimeException failure) {
+            waiter.requireThread();
+            expectations.commitFailed();
             rollback();
             throw failure;
         }
     }
 
+    private void prepareCommit() {
+        waiter.resume();
+        if (hasWritten) onWrite.run();
+        expectations.requireAtCommit(waiter.maySuspend());
+        shards.deleteCopies(transaction, waiter);
+    }
+
     @Override
     public void rollback() {
-        transaction.rollback();
+        waiter.rollback();
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.ArrayList;
@@ -19,31 +20,38 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies the rows that a transaction [expects][KvTransaction#expect].
 ///
-/// They are read together with other keys of their table where possible, otherwise just before the
-/// scan or lock. A commit requires the versions that those reads found.
+/// They are read together with other keys of their table where possible, and together with the
+/// first lock of a transaction; otherwise just before the scan or lock. A commit requires the
+/// versions that those reads found.
 ///
 /// A [copy][VersionCopy] with the expected value stands in for its original. If it is gone or has
 /// another value, a second read asks the original, and only that can fail the expectation.
 final class ExpectedRowChecks {
-    private record Expected(String keyspace, Bytes key, @Nullable Bytes value) {}
+    record Expected(String keyspace, Bytes key, @Nullable Bytes value) {}
 
     /// The row that had the expected value: the original or a copy.
-    private record Proof(Bytes key, HybridTime version) {}
+    record Proof(Bytes key, HybridTime version) {}
+
+    private record Read(String keyspace, List<Bytes> keys, @Nullable Bytes toLock) {}
 
     private final Transaction transaction;
     private final TransactionTables tables;
     private final TransactionShards shards;
     private final StepWaiter waiter;
+    private final RememberedProofs remembered;
     private final boolean hasOneSnapshot;
     private final Map<Expected, Proof> proofs = new LinkedHashMap<>();
     private List<Expected> pending = new ArrayList<>();
+    private boolean commitsWithoutRead;
 
     ExpectedRowChecks(
             Transaction transaction,
             Isolation isolation,
             TransactionTables tables,
             TransactionShards shards,
+            RememberedProofs remembered,
             StepWaiter waiter) {
+        this.remembered = remembered;
         this.transaction = transaction;
         this.tables = tables;
         this.shards = shards;
@@ -53,6 +61,10 @@ final class ExpectedRowChecks {
 
     void add(String keyspace, Bytes key, @Nullable Bytes value) {
         pending.add(new Expected(keyspace, key, value));
+    }
+
+    void forgetPending() {
+        pending.clear();
     }
 
     void verify() {
@@ -67,21 +79,60 @@ final class ExpectedRowChecks {
         return read(keyspace, here, keys);
     }
 
+    /// Verifies what is pending, for a transaction that holds nothing. If the key is free, the same
+    /// round trip locks it. A failure gives the lock back, since the statement may then wait for a
+    /// fence whose holder needs that row.
+    void verifyAndTryLock(String keyspace, Bytes key, LockMode mode) {
+        if (hasOneSnapshot || VersionCopy.isOriginal(key)) return;
+        List<Expected> rest = takeUnverified();
+        List<Expected> here = removeAllIn(keyspace, rest);
+        verifyAll(rest);
+        if (here.isEmpty()) return;
+        List<Bytes> keys = keysToRead(here, List.of());
+        Map<Bytes, Row> rows =
+                waiter.await(
+                        new Read(keyspace, keys, key),
+                        () ->
+                                transaction.getAndTryLockAsync(
+                                        tables.get(keyspace), keys, key, mode));
+        try {
+            check(keyspace, here, keys, rows);
+        } catch (KvException failure) {
+            waiter.requireThread();
+            waiter.await(transaction.unlockAsync());
+            throw failure;
+        }
+    }
+
     /// Makes the commit fail unless what is pending still holds then.
     ///
     /// Earlier expectations were only conditions of their reads, so the commit does not check them.
-    void requireAtCommit() {
+    /// With `mayGuess`, the caller repeats the transaction after a conflict.
+    void requireAtCommit(boolean mayGuess) {
+        commitsWithoutRead |= mayGuess && proofs.isEmpty();
+        if (commitsWithoutRead) pending.forEach(this::recall);
         List<Expected> all = List.copyOf(pending);
         shards.beginCommit();
         pending.removeIf(this::hasProofForCommit);
         verifyAll(takePending());
         for (Expected expected : all) {
             Proof proof = requireNonNull(proofs.get(expected));
+            if (commitsWithoutRead)
+                remembered.remember(tables.get(expected.keyspace()).id(), expected, proof);
             transaction.requireVersion(
                     tables.get(expected.keyspace()), proof.key(), proof.version());
         }
         if (!hasOneSnapshot || all.isEmpty()) return;
         proofs.forEach((earlier, proof) -> forgetRead(earlier, proof.key()));
+    }
+
+    private void recall(Expected expected) {
+        Proof proof = remembered.find(tables.get(expected.keyspace()).id(), expected);
+        if (proof != null) proofs.putIfAbsent(expected, proof);
+    }
+
+    void commitFailed() {
+        if (commitsWithoutRead) remembered.forgetAll();
     }
 
     /// One more read costs less than one more shard in the commit.
@@ -123,25 +174,38 @@ final class ExpectedRowChecks {
     }
 
     private Map<Bytes, Row> read(String keyspace, List<Expected> toVerify, List<Bytes> otherKeys) {
-        List<Bytes> keys = new ArrayList<>(otherKeys);
-        for (Expected expected : toVerify) keys.add(copyOf(expected).orElse(expected.key()));
+        List<Bytes> keys = keysToRead(toVerify, otherKeys);
         Map<Bytes, Row> rows = getAll(keyspace, keys);
-        List<Expected> withoutCopy = new ArrayList<>(0);
-        for (int i = 0; i < toVerify.size(); i++) {
-            Expected expected = toVerify.get(i);
-            Bytes key = keys.get(otherKeys.size() + i);
-            if (key.equals(expected.key())) checkOriginal(expected, rows.get(key));
-            else if (!checkCopy(expected, key, rows.get(key))) withoutCopy.add(expected);
-        }
-        if (withoutCopy.isEmpty()) return rows;
-        Map<Bytes, Row> originals =
-                getAll(keyspace, withoutCopy.stream().map(Expected::key).toList());
-        withoutCopy.forEach(expected -> checkOriginal(expected, originals.get(expected.key())));
+        check(keyspace, toVerify, keys.subList(otherKeys.size(), keys.size()), rows);
         return rows;
     }
 
+    private List<Bytes> keysToRead(List<Expected> toVerify, List<Bytes> otherKeys) {
+        List<Bytes> keys = new ArrayList<>(otherKeys);
+        for (Expected expected : toVerify) keys.add(copyOf(expected).orElse(expected.key()));
+        return keys;
+    }
+
+    /// `keys` are those that were read for `toVerify`, in the same order.
+    private void check(
+            String keyspace, List<Expected> toVerify, List<Bytes> keys, Map<Bytes, Row> rows) {
+        List<Expected> withoutCopy = new ArrayList<>(0);
+        for (int i = 0; i < toVerify.size(); i++) {
+            Expected expected = toVerify.get(i);
+            Bytes key = keys.get(i);
+            if (key.equals(expected.key())) checkOriginal(expected, rows.get(key));
+            else if (!checkCopy(expected, key, rows.get(key))) withoutCopy.add(expected);
+        }
+        if (withoutCopy.isEmpty()) return;
+        Map<Bytes, Row> originals =
+                getAll(keyspace, withoutCopy.stream().map(Expected::key).toList());
+        withoutCopy.forEach(expected -> checkOriginal(expected, originals.get(expected.key())));
+    }
+
     private Map<Bytes, Row> getAll(String keyspace, List<Bytes> keys) {
-        return waiter.await(transaction.getAllAsync(tables.get(keyspace), keys));
+        return waiter.await(
+                new Read(keyspace, keys, null),
+                () -> transaction.getAllAsync(tables.get(keyspace), keys));
     }
 
     private void checkOriginal(Expected expected, @Nullable Row row) {

@@ -26,6 +26,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.Suspension;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import java.time.Duration;
@@ -88,6 +89,7 @@ public final class Keyspaces {
     }
 
     private Table lookUp(String name) {
+        requireThread();
         return readCatalog(options -> client.table(name, options));
     }
 
@@ -230,6 +232,12 @@ public final class Keyspaces {
 
     /// Runs calls of the client, and throws their failure as a [KvException].
     <T extends @Nullable Object> T call(Supplier<T> requests) {
+        requireThread();
+        return callOnAnyThread(requests);
+    }
+
+    /// [#call] for calls that never block the event loop.
+    <T extends @Nullable Object> T callOnAnyThread(Supplier<T> requests) {
         try {
             return requests.get();
         } catch (CapstanException failure) {
@@ -240,11 +248,20 @@ public final class Keyspaces {
 
     /// [#call] without a result.
     void run(Runnable requests) {
+        requireThread();
+        runOnAnyThread(requests);
+    }
+
+    void runOnAnyThread(Runnable requests) {
         var _ =
-                call(() -> {
+                callOnAnyThread(() -> {
                     requests.run();
                     return true;
                 });
+    }
+
+    void requireThread() {
+        if (client.runtime().isOnLoop()) throw Suspension.NEEDS_THREAD;
     }
 
     private static boolean has(CapstanException failure, ErrorCode code) {

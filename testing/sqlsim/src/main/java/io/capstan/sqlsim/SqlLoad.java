@@ -17,6 +17,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
+import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.ListAppend;
 import io.capstan.sqlsim.program.Migrations;
 import io.capstan.sqlsim.program.MovingKeys;
@@ -68,6 +69,7 @@ final class SqlLoad implements ClientLoad {
                             new ListAppend(),
                             new MovingKeys(),
                             new ParentsAndChildren(),
+                            new EventLog(),
                             new SequenceValues()));
     private final Optional<Tenants> tenants;
     private final Restores restores;

@@ -88,7 +88,11 @@ abstract class SimulatedSqlCases {
                         true,
                         failures::add);
         connections.add(
-                on(process, () -> new SqlConnection(process, "capstan", place, false, _ -> {})));
+                on(
+                        process,
+                        () ->
+                                new SqlConnection(process, "capstan", place, false, _ -> {})
+                                        .offeringOnLoop()));
         return connections.getLast();
     }
 

@@ -5,7 +5,9 @@ import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /// Runs a client on one of Netty's event loops, with the machine's clocks.
@@ -27,7 +29,7 @@ record NettyRuntime(EventLoop loop) implements ClientRuntime {
 
     @Override
     public <T> CompletableFuture<T> newFuture() {
-        return new CompletableFuture<>();
+        return new LoopFuture<>(loop);
     }
 
     @Override
@@ -60,5 +62,38 @@ record NettyRuntime(EventLoop loop) implements ClientRuntime {
     @Override
     public void ifLoopEnds(Runnable instead) {
         if (loop.isShutdown()) loop.terminationFuture().addListener(unused -> instead.run());
+    }
+
+    /// Only the loop completes it. So a wait on the loop fails, instead of stopping a node for
+    /// ever.
+    private static final class LoopFuture<T> extends CompletableFuture<T> {
+        private final EventLoop loop;
+
+        LoopFuture(EventLoop loop) {
+            this.loop = loop;
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new LoopFuture<>(loop);
+        }
+
+        @Override
+        public T join() {
+            requireMayWait();
+            return super.join();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit)
+                throws InterruptedException, ExecutionException, TimeoutException {
+            requireMayWait();
+            return super.get(timeout, unit);
+        }
+
+        private void requireMayWait() {
+            if (!isDone() && loop.inEventLoop())
+                throw new IllegalStateException("the client's event loop must not wait");
+        }
     }
 }

@@ -82,6 +82,19 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.lock(table.entry(), copy, mode, policy));
     }
 
+    /// See [TransactionCore#getAndTryLock].
+    @Internal
+    public CompletionStage<Map<Bytes, Row>> getAndTryLockAsync(
+            Table table, List<Bytes> keys, Bytes toLock, LockMode mode) {
+        return port.start(() -> core.getAndTryLock(table.entry(), keys, toLock, mode));
+    }
+
+    /// See [TransactionCore#unlock].
+    @Internal
+    public CompletionStage<?> unlockAsync() {
+        return port.start(core::unlock);
+    }
+
     /// See [TransactionCore#confirmLock].
     @Internal
     public CompletionStage<LockedRows> confirmLockAsync(Table table, Bytes key) {

@@ -77,6 +77,15 @@ public final class AsyncResult<T> {
         return then(found -> of(next.apply(found)));
     }
 
+    /// This result, but not before `other` has ended too. Its failure counts only if this has none.
+    AsyncResult<T> together(AsyncResult<?> other) {
+        AsyncResult<T> result = new AsyncResult<>();
+        other.whenDone(
+                unused -> whenDone(result::complete, result::fail),
+                why -> whenDone(unused -> result.fail(why), result::fail));
+        return result;
+    }
+
     /// Repeats a step until it gives a value. Unlike recursion, this needs no stack for past
     /// rounds, as long as each round waits for something.
     static <T> AsyncResult<T> repeat(Supplier<AsyncResult<Optional<T>>> step) {

@@ -103,6 +103,15 @@ final class TransactionBuffer {
         requireWithinLimits("locks", ++lockedRows, lockedBytes);
     }
 
+    void forgetLocks() {
+        for (TableBuffer table : tables.values()) {
+            table.locked.keySet().forEach(table.versions::remove);
+            table.locked.clear();
+        }
+        lockedRows = 0;
+        lockedBytes = 0;
+    }
+
     private static void requireWithinLimits(String verb, int rows, long bytes) {
         if (rows > TransactionLimits.MAX_ROWS)
             throw tooLarge(verb + " more than " + TransactionLimits.MAX_ROWS + " rows");

@@ -149,6 +149,29 @@ public final class TransactionCore {
                 });
     }
 
+    /// [#get] for a transaction under READ COMMITTED that holds nothing yet. In the same round trip
+    /// it locks `toLock` if that is free, so that a later [#lock] needs no request.
+    public AsyncResult<Map<Bytes, Row>> getAndTryLock(
+            TableEntry entry, Collection<Bytes> keys, Bytes toLock, LockMode mode) {
+        return readStep(
+                true,
+                () -> {
+                    requireWritable();
+                    TableBuffer table = buffer.of(entry);
+                    return reads.fetch(table, keys, Optional.empty())
+                            .together(AsyncResult.from(() -> reads.tryLock(table, toLock, mode)))
+                            .map(LockedRows::rows);
+                });
+    }
+
+    /// Gives back the lock of [#getAndTryLock], which must be all that the transaction holds.
+    public AsyncResult<Nothing> unlock() {
+        return step(() -> {
+            buffer.forgetLocks();
+            return locks.releaseAndGoOn();
+        });
+    }
+
     /// Locks a key again, in case its lock has ended with its leader. A conflict if the row has
     /// changed meanwhile; without this only the commit would say so.
     public AsyncResult<LockedRows> confirmLock(TableEntry entry, Bytes key) {

@@ -167,6 +167,17 @@ final class TransactionLocks {
     AsyncResult<AsyncResult.Nothing> release(List<ShardId> committedShards) {
         released = true;
         committedShards.forEach(shards::remove);
+        return releaseShards();
+    }
+
+    /// Later locks belong to the next attempt, so that a late release leaves them alone.
+    AsyncResult<AsyncResult.Nothing> releaseAndGoOn() {
+        AsyncResult<AsyncResult.Nothing> result = releaseShards();
+        requests.startNextAttempt();
+        return result;
+    }
+
+    private AsyncResult<AsyncResult.Nothing> releaseShards() {
         if (shards.isEmpty()) return AsyncResult.done();
         AsyncResult<AsyncResult.Nothing> result = new AsyncResult<>();
         Set<ShardId> unanswered = new TreeSet<>(shards);

@@ -160,6 +160,28 @@ final class TransactionReads {
                                 .map(unused -> Optional.empty()));
     }
 
+    /// Locks a key unless somebody is in the way. It leaves the snapshot alone, so a read can be
+    /// under way at the same time.
+    AsyncResult<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode) {
+        return locks.lock(
+                        table.table.id(),
+                        new RowsToRead.Keys(List.of(key)),
+                        ReadTime.atLeast(latestRead),
+                        mode,
+                        WaitPolicy.SKIP_LOCKED,
+                        HybridTime.ZERO)
+                .map(outcome -> {
+                    RowsRead read = (RowsRead) done(outcome).result();
+                    if (!read.skipped().isEmpty() || !read.unread().isEmpty())
+                        return Nothing.NOTHING;
+                    Row row = read.rows().isEmpty() ? null : read.rows().getFirst();
+                    remember(table, key, row);
+                    buffer.lock(
+                            table, key, new TableBuffer.LockedRow(mode, Optional.ofNullable(row)));
+                    return Nothing.NOTHING;
+                });
+    }
+
     /// One page of one shard. `isRequired`: the commit checks it at every isolation level.
     AsyncResult<ScanPage> page(
             TableBuffer table,

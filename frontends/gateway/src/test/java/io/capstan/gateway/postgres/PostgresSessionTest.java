@@ -11,6 +11,7 @@ import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,11 @@ class PostgresSessionTest {
 
         @Override
         public void fail() {}
+
+        @Override
+        public KvTransaction storeTransaction() {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public TransactionStatus transactionStatus() {

@@ -43,9 +43,11 @@ final class TrackedTransaction implements KvTransaction {
         try {
             List<@Nullable Bytes> values = store.lockAll(keyspace, keys, mode);
             for (Bytes key : asked) granted(keyspace, key, mode);
-            return values;
-        } finally {
             endWait();
+            return values;
+        } catch (RuntimeException failure) {
+            endWait();
+            throw failure;
         }
     }
 
@@ -107,10 +109,16 @@ final class TrackedTransaction implements KvTransaction {
         session.beginWait(Wait.COMMIT, this::neededByCommit);
         try {
             store.commit();
-        } finally {
-            endWait();
-            unlist();
+        } catch (RuntimeException failure) {
+            endCommit();
+            throw failure;
         }
+        endCommit();
+    }
+
+    private void endCommit() {
+        endWait();
+        unlist();
     }
 
     private List<LockGroup> neededByCommit() {
@@ -135,6 +143,7 @@ final class TrackedTransaction implements KvTransaction {
         listed = false;
     }
 
+    /// A call that is only suspended goes on waiting.
     private void endWait() {
         session.endWait();
         expected = new KeyLog();
@@ -179,6 +188,7 @@ final class TrackedTransaction implements KvTransaction {
     /// The cluster keeps the later locks.
     @Override
     public void rollbackTo(int savepoint) {
+        session.endWait();
         store.rollbackTo(savepoint);
     }
 }

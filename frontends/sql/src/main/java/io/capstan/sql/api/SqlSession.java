@@ -52,9 +52,7 @@ public interface SqlSession {
 
     /// The store's transaction of the open block. What the caller reads and writes there commits
     /// together with the block's statements, and is not checked against the user's grants.
-    default KvTransaction storeTransaction() {
-        throw new UnsupportedOperationException("this session has no store");
-    }
+    KvTransaction storeTransaction();
 
     /// The settings that reading and printing values depends on, such as the time zone.
     TypeContext typeContext();

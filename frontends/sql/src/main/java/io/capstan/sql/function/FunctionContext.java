@@ -10,6 +10,9 @@ public interface FunctionContext extends TypeContext {
 
     long randomLong();
 
+    /// Called before a function runs. On the event loop, it lets only cheap ones pass.
+    default void beforeCall(FunctionDefinition function) {}
+
     /// Gives functions that higher layers define their own view of the session.
     <T> T service(Class<T> type);
 }

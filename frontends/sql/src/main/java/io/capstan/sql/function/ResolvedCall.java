@@ -57,6 +57,7 @@ public record ResolvedCall(
 
     public @Nullable Object invoke(FunctionContext context, @Nullable Object... arguments) {
         if (skips(arguments)) return null;
+        context.beforeCall(definition);
         for (Object argument : arguments) {
             if (Values.isLarge(argument)) context.checkInterrupt();
         }
@@ -74,6 +75,7 @@ public record ResolvedCall(
     @SuppressWarnings("unchecked") // An iterator only hands values out.
     public Iterator<@Nullable Object> rows(FunctionContext context, @Nullable Object... arguments) {
         if (skips(arguments)) return Collections.<@Nullable Object>emptyIterator();
+        context.beforeCall(definition);
         reserveForTexts(context, arguments, true);
         return (Iterator<@Nullable Object>)
                 ((FunctionBody.SetReturning) definition.body())

@@ -48,6 +48,11 @@ final class ConnectionDefaults {
         values.forEach(this::apply);
     }
 
+    /// Whether [#beforeStatement] has nothing to do.
+    boolean areSettled() {
+        return retryAtMicros == NEVER && warnings.isEmpty();
+    }
+
     void beforeStatement() {
         if (retryAtMicros != NEVER
                 && now() >= retryAtMicros

@@ -46,6 +46,11 @@ final class Cursors {
         running = result;
     }
 
+    /// Whether the next statement must first compute the rest of the last one.
+    boolean isComputing() {
+        return running != null && running.isComputing();
+    }
+
     /// All detached results together stay within the limit.
     void detachRunning(long limitBytes) {
         StatementResult result = running;

@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Invariant;
+import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SqlClient;
@@ -18,12 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The session as a protocol sees it.
 final class EngineSession implements SqlSession {
     private final SessionContext context;
     private final SqlClient client;
     private final StatementRunner runner;
+    private final LoopOffers offers;
     private final ConnectionDefaults defaults;
 
     EngineSession(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
@@ -31,6 +35,7 @@ final class EngineSession implements SqlSession {
         this.context = context;
         this.client = client;
         this.runner = new StatementRunner(context);
+        this.offers = new LoopOffers(context);
     }
 
     SessionContext context() {
@@ -39,6 +44,10 @@ final class EngineSession implements SqlSession {
 
     SqlClient client() {
         return client;
+    }
+
+    LoopOffers offers() {
+        return offers;
     }
 
     StatementRunner runner() {
@@ -51,8 +60,23 @@ final class EngineSession implements SqlSession {
         defaults.beforeStatement();
         List<ParsedStatement> parsed = new ArrayList<>();
         for (Statement statement : context.accounting().parse(text, context.settings()::notice))
-            parsed.add(new Parsed(this, statement));
+            parsed.add(new Parsed(this, statement, text.length()));
         return parsed;
+    }
+
+    @Override
+    public @Nullable PreparedStatement prepareShort(
+            String text, @Nullable List<Integer> parameterOids) {
+        if (text.length() > ShortStatements.MAX_TEXT_LENGTH || !defaults.areSettled()) return null;
+        return offers.prepare(() -> {
+            context.activity().begin(text);
+            List<Statement> statements =
+                    context.accounting().parse(text, _ -> context.deadline().requireThread());
+            if (statements.size() != 1 || !ShortStatements.isShort(statements.getFirst()))
+                return null;
+            var parsed = new Parsed(this, statements.getFirst(), text.length());
+            return parameterOids == null ? parsed.prepareOnce() : parsed.prepare(parameterOids);
+        });
     }
 
     @Override
@@ -94,6 +118,14 @@ final class EngineSession implements SqlSession {
     }
 
     @Override
+    public void offerSync(Consumer<Offer> then) {
+        context.deadline().stop();
+        if (!offers.isPossible()) then.accept(Offer.DECLINED);
+        else if (context.state().isInBlock()) then.accept(Offer.COMPLETED);
+        else offers.run(offers::commit, then);
+    }
+
+    @Override
     public void fail() {
         context.deadline().stop();
         context.beginAttempt(false);
@@ -108,7 +140,7 @@ final class EngineSession implements SqlSession {
         context.accounting().endText();
         // Under READ COMMITTED, only an open cursor still needs the old versions of its snapshot.
         SqlTransaction open = state.started();
-        if (open != null && !context.accounting().isComputing()) open.advanceSnapshot();
+        if (open != null && !context.accounting().isComputing()) open.endStatement();
     }
 
     @Override
@@ -145,19 +177,22 @@ final class EngineSession implements SqlSession {
         }
     }
 
-    private record Parsed(EngineSession session, Statement statement) implements ParsedStatement {
+    private record Parsed(EngineSession session, Statement statement, int textLength)
+            implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
             List<SqlType> types = parameterOids.stream().map(Parsed::type).toList();
             return session.context
                     .accounting()
-                    .prepared(statement, PlannedStatement.of(session, statement, types));
+                    .prepared(
+                            statement,
+                            PlannedStatement.of(session, statement, types).fromText(textLength));
         }
 
         @Override
         public PreparedStatement prepareOnce() {
             session.context.accounting().dropUnnamed();
-            return PlannedStatement.of(session, statement, null);
+            return PlannedStatement.of(session, statement, null).fromText(textLength);
         }
 
         private static SqlType type(int oid) {

@@ -13,6 +13,7 @@ import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// A statement with its cached plan. It plans again when the catalog or the search path has
 /// changed. Its parameter types stay, and so do its result columns once the client has seen them.
 final class PlannedStatement implements PreparedStatement {
+    /// Reading more parameters could hold up the event loop.
+    private static final int MAX_SHORT_PARAMETERS = 128;
+
     private final EngineSession session;
     private final SessionContext context;
     private final Statement statement;
@@ -30,6 +34,7 @@ final class PlannedStatement implements PreparedStatement {
     private @Nullable CatalogNamespace plannedFor;
     private @Nullable Plan plan;
     private boolean columnsFixed;
+    private boolean isShort;
 
     private PlannedStatement(
             EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
@@ -53,6 +58,36 @@ final class PlannedStatement implements PreparedStatement {
             prepared.parameterTypes =
                     plan.rowPlan().map(RowPlan::parameterTypes).orElse(declaredTypes);
         return prepared;
+    }
+
+    /// Makes it short if its syntax and its types allow that.
+    PlannedStatement fromText(int length) {
+        isShort =
+                length <= ShortStatements.MAX_TEXT_LENGTH
+                        && ShortStatements.isShort(statement)
+                        && parameterTypes().size() <= MAX_SHORT_PARAMETERS
+                        && parameterTypes().stream().noneMatch(PlannedStatement::mayNeedCatalog)
+                        && !printingNeedsCatalog(lastPlan());
+        return this;
+    }
+
+    private static boolean printingNeedsCatalog(Plan plan) {
+        return plan.columns().orElse(List.of()).stream()
+                .anyMatch(column -> mayNeedCatalog(column.type()));
+    }
+
+    /// Whether reading or printing a value may look into the catalog.
+    private static boolean mayNeedCatalog(SqlType type) {
+        return type.kind().isObjectReference() || type.kind() == TypeKind.RECORD;
+    }
+
+    @Override
+    public boolean isShort() {
+        return isShort;
+    }
+
+    Statement syntax() {
+        return statement;
     }
 
     @Override
@@ -84,7 +119,7 @@ final class PlannedStatement implements PreparedStatement {
     @Override
     public Portal bind(@Nullable Object[] parameters) {
         requireAllowed();
-        return new StatementPortal(this, query, parameters, context);
+        return new StatementPortal(this, query, parameters, session);
     }
 
     /// `last` says that the implicit transaction ends after this statement.
@@ -92,21 +127,25 @@ final class PlannedStatement implements PreparedStatement {
         requireAllowed();
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
         StatementRunner.Mode mode = mode(last);
-        boolean commits =
-                mode == StatementRunner.Mode.SINGLE_WRITE
-                        || mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
-        StatementResult result =
-                session.runner()
-                        .run(
-                                mode,
-                                () -> {
-                                    StatementResult attempt = currentPlan().run(parameters);
-                                    if (commits) {
-                                        attempt.bufferAll(Long.MAX_VALUE);
-                                        session.runner().commitWithinStatement();
-                                    }
-                                    return attempt;
-                                });
+        return hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));
+    }
+
+    ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
+        requireAllowed();
+        return new ShortRun(session, this, parameters, mode(last));
+    }
+
+    StatementResult attempt(@Nullable Object[] parameters, StatementRunner.Mode mode) {
+        StatementResult result = currentPlan().run(parameters);
+        if (mode == StatementRunner.Mode.SINGLE_WRITE
+                || mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE) {
+            result.bufferAll(Long.MAX_VALUE);
+            session.runner().commitWithinStatement();
+        }
+        return result;
+    }
+
+    StatementResult hasRun(StatementResult result) {
         columnsFixed = true;
         return result;
     }
@@ -131,6 +170,10 @@ final class PlannedStatement implements PreparedStatement {
         if (columnsFixed && !resultShape(fresh).equals(resultShape(lastPlan())))
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+        if (isShort && printingNeedsCatalog(fresh)) {
+            context.deadline().requireThread();
+            isShort = false;
+        }
         plan = fresh;
         plannedFor = names;
         return fresh;

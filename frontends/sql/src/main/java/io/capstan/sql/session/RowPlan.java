@@ -8,9 +8,11 @@ import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +81,18 @@ final class RowPlan implements Plan {
 
     boolean onlyReads() {
         return body instanceof Reading && !bound.modifies() && !bound.locksRows();
+    }
+
+    /// Whether it is an INSERT, UPDATE or DELETE that asks for no locks of its own.
+    boolean onlyWrites() {
+        return body instanceof Writing && !bound.locksRows();
+    }
+
+    /// Other relations compute their rows, or ask other nodes for them.
+    boolean usesOnlyStoredTables() {
+        for (Relation relation : bound.relations())
+            if (!(relation instanceof StoredTable)) return false;
+        return true;
     }
 
     boolean usesRelations() {

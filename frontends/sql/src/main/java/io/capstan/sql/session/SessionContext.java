@@ -167,6 +167,7 @@ final class SessionContext implements WriteContext, PlanningContext {
 
     /// The running statement is about to do something that no rollback undoes.
     void forbidRepetition() {
+        deadline.requireThread();
         repeatable = false;
     }
 
@@ -183,6 +184,7 @@ final class SessionContext implements WriteContext, PlanningContext {
 
     /// For a function such as `nextval`, whose use of the catalog no plan shows.
     CatalogNamespace namesForFunction() {
+        deadline.requireThread();
         functionUsedCatalog = true;
         return names();
     }
@@ -276,6 +278,7 @@ final class SessionContext implements WriteContext, PlanningContext {
 
     @Override
     public Sequences sequences() {
+        deadline.requireThread(); // no rollback returns a value
         return sequences;
     }
 

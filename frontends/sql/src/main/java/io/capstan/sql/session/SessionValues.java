@@ -7,6 +7,7 @@ import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
@@ -85,6 +86,11 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public void checkInterrupt() {
         context.deadline().check();
+    }
+
+    @Override
+    public void beforeCall(FunctionDefinition function) {
+        context.deadline().loop().beforeCall(function);
     }
 
     @Override

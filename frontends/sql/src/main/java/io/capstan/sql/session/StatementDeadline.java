@@ -16,6 +16,7 @@ final class StatementDeadline implements WaitLimit {
     private final Settings settings;
     private final SqlClient client;
     private final SessionActivity activity;
+    private final LoopBudget loop = new LoopBudget();
     private boolean running;
     private long startMicros;
     private long endMicros = NO_DEADLINE;
@@ -29,6 +30,10 @@ final class StatementDeadline implements WaitLimit {
         this.environment = environment;
         this.settings = settings;
         this.client = client;
+    }
+
+    LoopBudget loop() {
+        return loop;
     }
 
     void start() {
@@ -61,6 +66,7 @@ final class StatementDeadline implements WaitLimit {
 
     @Override
     public void check() {
+        loop.countCheck();
         activity.check();
         if (client.isCancelled())
             throw new SqlException(
@@ -73,5 +79,15 @@ final class StatementDeadline implements WaitLimit {
     @Override
     public long lockTimeoutMillis() {
         return settings.parsed().lockTimeoutMillis();
+    }
+
+    @Override
+    public boolean maySuspend() {
+        return loop.maySuspend();
+    }
+
+    @Override
+    public void requireThread() {
+        loop.requireThread();
     }
 }

@@ -1,32 +1,45 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.Portal;
+import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.Suspension;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.type.Values;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a prepared statement.
 final class StatementPortal implements Portal {
+    /// A statement with larger parameters runs in a thread.
+    private static final long MAX_SHORT_PARAMETER_BYTES = 64 << 10;
+
     private final PlannedStatement statement;
     private final String query;
     private final SessionContext context;
+    private final LoopOffers offers;
     private @Nullable Object[] parameters;
     private long parameterBytes;
     private boolean ended;
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
+    private boolean begun;
+    private @Nullable ShortRun shortRun;
 
     StatementPortal(
             PlannedStatement statement,
             String query,
             @Nullable Object[] parameters,
-            SessionContext context) {
+            EngineSession session) {
         this.statement = statement;
         this.query = query;
         this.parameters = parameters;
-        this.context = context;
+        context = session.context();
+        offers = session.offers();
         for (Object value : parameters) parameterBytes += Values.sizeBytes(value);
         context.accounting().opened(this);
     }
@@ -43,6 +56,40 @@ final class StatementPortal implements Portal {
     @Override
     public void markLastBeforeSync() {
         lastBeforeSync = true;
+    }
+
+    @Override
+    public void offer(Consumer<Offer> then) {
+        if (begun || (offers.isPossible() && parameterBytes <= MAX_SHORT_PARAMETER_BYTES))
+            offers.run(this::passOnLoop, then);
+        else then.accept(Offer.DECLINED);
+    }
+
+    /// BEGIN, COMMIT and ROLLBACK only do here what would wait, and run in [#next].
+    private void passOnLoop() {
+        context.activity().begin(query);
+        begin();
+        TransactionStatus status = context.state().status();
+        Statement syntax = statement.syntax();
+        if (syntax instanceof TransactionControl.Begin) return;
+        if (!(syntax instanceof TransactionControl)) runOnLoop();
+        else if (status == TransactionStatus.IDLE) throw Suspension.NEEDS_THREAD;
+        else if (status == TransactionStatus.IN_BLOCK
+                && syntax instanceof TransactionControl.Commit) offers.commit();
+        else offers.rollback();
+    }
+
+    private void runOnLoop() {
+        if (shortRun == null) shortRun = statement.beginOnLoop(parameters, lastBeforeSync);
+        if (result == null) result = statement.hasRun(shortRun.passOnLoop());
+        if (lastBeforeSync && !context.state().isInBlock()) offers.commit();
+    }
+
+    private void begin() {
+        if (begun) return;
+        begun = true;
+        context.forgetClusterActivity();
+        context.deadline().start();
     }
 
     @Override
@@ -65,9 +112,11 @@ final class StatementPortal implements Portal {
     private StatementResult startOrResume() {
         context.activity().begin(query);
         if (result == null) {
-            context.forgetClusterActivity();
-            context.deadline().start();
-            result = statement.run(parameters, lastBeforeSync);
+            begin();
+            result =
+                    shortRun == null
+                            ? statement.run(parameters, lastBeforeSync)
+                            : statement.hasRun(shortRun.finishOnThread());
         } else {
             context.state().requireNotFailed();
             context.deadline().resume();
@@ -89,6 +138,7 @@ final class StatementPortal implements Portal {
     private void end() {
         ended = true;
         parameters = new Object[0];
+        shortRun = null;
         context.accounting().recount();
     }
 }

@@ -41,6 +41,15 @@ final class StatementRunner {
         SINGLE_SCHEMA_CHANGE
     }
 
+    /// A statement whose first attempt has begun, and what is needed to undo that.
+    record Begun(
+            Mode mode,
+            boolean first,
+            DeferredChecks.Savepoint checks,
+            long cursors,
+            SqlTransaction transaction,
+            SqlTransaction.Savepoint before) {}
+
     private final SessionContext context;
     private final TransactionState state;
 
@@ -54,19 +63,42 @@ final class StatementRunner {
     void verifyCatalogIfOld() {
         long now = context.deadline().startMicros();
         if (now < catalogTrustedUntilMicros) return;
+        context.deadline().requireThread();
         context.transaction().verifyCatalog();
         catalogTrustedUntilMicros = now + MAX_CATALOG_AGE_MICROS;
     }
 
     <T> T run(Mode mode, Supplier<T> statement) {
+        return finish(begin(mode), statement);
+    }
+
+    Begun begin(Mode mode) {
         state.cursors().detachRunning(context.memoryLimitBytes());
         boolean first = state.started() == null;
-        state.tableLocks().beginStatement(first);
+        DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
+        long cursors = state.cursors().savepoint();
+        state.advisoryLocks().beginStatement();
+        SqlTransaction transaction = state.start(mode);
+        SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
+        context.beginAttempt(true);
+        return new Begun(mode, first, checks, cursors, transaction, before);
+    }
+
+    /// Undoes what a suspended statement has done, except for its reads and locks.
+    void rewind(Begun begun) {
+        begun.transaction().rewind(begun.before());
+        state.cursors().rollbackTo(begun.cursors());
+        state.deferredChecks().rollbackTo(begun.checks());
+        context.beginAttempt(true);
+    }
+
+    <T> T finish(Begun begun, Supplier<T> statement) {
+        state.tableLocks().beginStatement(begun.first());
         try {
-            return repeat(mode, first, statement);
+            return repeat(begun, statement);
         } finally {
             state.tableLocks().endStatement();
-            if (first && mode == Mode.PLANNING) state.abandonStore();
+            if (begun.first() && begun.mode() == Mode.PLANNING) state.abandonStore();
         }
     }
 
@@ -95,18 +127,18 @@ final class StatementRunner {
         return StatementResult.of("SET CONSTRAINTS");
     }
 
-    private <T> T repeat(Mode mode, boolean first, Supplier<T> statement) {
-        DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
-        long cursors = state.cursors().savepoint();
-        state.advisoryLocks().beginStatement();
+    private <T> T repeat(Begun begun, Supplier<T> statement) {
+        boolean first = begun.first();
+        SqlTransaction transaction = begun.transaction();
+        SqlTransaction.Savepoint before = begun.before();
         for (int attempt = 1, restarts = 0; ; ) {
             if (attempt > 1 || restarts > 0) {
-                state.cursors().rollbackTo(cursors);
+                state.cursors().rollbackTo(begun.cursors());
                 state.advisoryLocks().undoStatement();
+                transaction = state.start(begun.mode());
+                before = transaction.beginStatement(state.isInBlock());
+                context.beginAttempt(restarts < MAX_RESTARTS);
             }
-            SqlTransaction transaction = state.start(mode);
-            SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
-            context.beginAttempt(restarts < MAX_RESTARTS);
             try {
                 return attempt(transaction, statement);
             } catch (StatementRestart _) {
@@ -114,10 +146,11 @@ final class StatementRunner {
                 restarts++;
                 continue;
             } catch (KvException failure) {
+                context.deadline().requireThread();
                 if (!failure.isConflict() || !context.isRepeatable() || attempt == MAX_ATTEMPTS)
                     throw failure;
                 state.cursors().abandonRunning();
-                state.deferredChecks().rollbackTo(checks);
+                state.deferredChecks().rollbackTo(begun.checks());
                 if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
                     recover(transaction, before, first);
                 else if (first
@@ -140,6 +173,7 @@ final class StatementRunner {
         try {
             return statement.get();
         } catch (SqlException error) {
+            context.deadline().requireThread();
             // "No such table" and many other errors may only mean that the cached catalog is old.
             if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
                 transaction.verifyCatalog();

@@ -155,9 +155,25 @@ final class TransactionState {
     void commit() {
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
+        commitStore();
+        end(true);
+    }
+
+    /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
+    void commitStore() {
         if (started != null) started.commit(settings.commitProtocol());
         started = null;
-        end(true);
+    }
+
+    /// Whether the next statement, commit or rollback waits for nothing but the store's
+    /// transaction.
+    boolean canSuspend() {
+        return tableLocks.isEmpty()
+                && advisoryLocks.isEmpty()
+                && !cursors.isComputing()
+                && (started == null
+                        ? !(settings.parsed().level() instanceof Consistency.Eventual)
+                        : started.canSuspend());
     }
 
     void rollback() {

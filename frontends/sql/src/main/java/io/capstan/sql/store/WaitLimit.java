@@ -14,4 +14,14 @@ public interface WaitLimit {
     /// Long work has spent this time on one batch, and has no transaction open. Work that nobody
     /// waits for may pause here.
     default void batchEnded(long micros) {}
+
+    /// Whether the caller is on the event loop, and repeats a read, lock, commit or rollback after
+    /// its [Suspension]. Before a read or lock it [undoes][KvTransaction#rollbackTo] the
+    /// statement's writes; that call throws the failure of the suspended one, if there is any.
+    default boolean maySuspend() {
+        return false;
+    }
+
+    /// Throws [Suspension#NEEDS_THREAD] on the event loop. Call it before work that may take long.
+    default void requireThread() {}
 }

@@ -116,6 +116,7 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public Namespace forView(View view) {
+        database.waitLimit().requireThread(); // to plan what a view hides
         return catalog.entry(view.oid()).orElse(null) instanceof ViewDefinition definition
                 ? new ViewNamespace(this, definition)
                 : this;

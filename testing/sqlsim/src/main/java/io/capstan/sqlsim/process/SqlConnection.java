@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.process;
 
+import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SilentClient;
@@ -37,6 +38,8 @@ public final class SqlConnection {
     private final SqlSession session;
     private final Map<String, PreparedStatement> prepared = new TreeMap<>();
     private boolean mayHoldLocks;
+    private boolean offers;
+    private long completedOnLoop;
 
     /// If it `prepares`, it keeps statements with parameters across schema changes, as JDBC does.
     /// Otherwise it puts the values into the text.
@@ -51,6 +54,17 @@ public final class SqlConnection {
         this.prepares = prepares;
         this.trace = trace;
         session = process.open(database, new SilentClient(() -> false));
+    }
+
+    /// From now on it offers its statements on the event loop first.
+    public SqlConnection offeringOnLoop() {
+        offers = true;
+        return this;
+    }
+
+    /// How many statements have run without a thread.
+    public long completedOnLoop() {
+        return completedOnLoop;
     }
 
     public SqlProcess process() {
@@ -71,10 +85,10 @@ public final class SqlConnection {
             Answer answer =
                     prepares && parameters.length > 0
                             ? run(
-                                    prepared.computeIfAbsent(sql, _ -> prepare(sql, parameters)),
+                                    prepared.computeIfAbsent(
+                                            sql, _ -> prepare(sql, typesOf(parameters))),
                                     parameters)
-                            : run(session.parse(text).getFirst().prepareOnce(), new Object[0]);
-            session.sync();
+                            : run(prepare(text, null), new Object[0]);
             trace.accept("session " + number + " gets " + answer);
             return answer;
         } catch (SqlException failure) {
@@ -90,14 +104,21 @@ public final class SqlConnection {
         }
     }
 
-    private PreparedStatement prepare(String sql, Object[] parameters) {
-        return session.parse(sql)
-                .getFirst()
-                .prepare(
-                        Stream.of(parameters)
-                                .map(value ->
-                                        (value instanceof Long ? SqlType.INT8 : SqlType.TEXT).oid())
-                                .toList());
+    private PreparedStatement prepare(String sql, @Nullable List<Integer> types) {
+        PreparedStatement quick =
+                offers
+                        ? process.<@Nullable PreparedStatement>onLoop(
+                                () -> session.prepareShort(sql, types))
+                        : null;
+        if (quick != null) return quick;
+        ParsedStatement parsed = session.parse(sql).getFirst();
+        return types == null ? parsed.prepareOnce() : parsed.prepare(types);
+    }
+
+    private static List<Integer> typesOf(Object[] parameters) {
+        return Stream.of(parameters)
+                .map(value -> (value instanceof Long ? SqlType.INT8 : SqlType.TEXT).oid())
+                .toList();
     }
 
     private static String withValues(String sql, Object[] parameters) {
@@ -112,10 +133,23 @@ public final class SqlConnection {
         return text;
     }
 
-    private static Answer run(PreparedStatement statement, Object[] parameters) {
+    private Answer run(PreparedStatement statement, Object[] parameters) {
         Portal portal = statement.bind(parameters);
+        portal.markLastBeforeSync();
+        if (!offers || !statement.isShort() || !process.completes(portal::offer))
+            return finish(portal);
+        completedOnLoop++;
+        return process.onLoop(() -> finish(portal));
+    }
+
+    private Answer finish(Portal portal) {
+        Answer answer = read(portal);
+        session.sync();
+        return answer;
+    }
+
+    private static Answer read(Portal portal) {
         try {
-            portal.markLastBeforeSync();
             List<List<String>> rows = new ArrayList<>();
             for (@Nullable Object[] row = portal.next(); row != null; row = portal.next())
                 rows.add(Stream.of(row).map(String::valueOf).toList());

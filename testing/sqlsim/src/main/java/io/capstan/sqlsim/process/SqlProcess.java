@@ -12,6 +12,7 @@ import io.capstan.node.Protocols;
 import io.capstan.sim.world.Endpoint;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
+import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
@@ -25,7 +26,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of one run of a node's process, with its client and its cached catalogs. It uses
 /// the node's clocks and ends when the node crashes.
@@ -96,6 +101,39 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
 
     public CapstanClient client() {
         return client;
+    }
+
+    /// Runs the task on the event loop, where any wait fails the run, and waits for its result.
+    <T extends @Nullable Object> T onLoop(Supplier<T> task) {
+        CompletableFuture<T> result = runtime.newFuture();
+        runtime.execute(() -> {
+            try {
+                result.complete(task.get());
+            } catch (RuntimeException failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        try {
+            return result.join();
+        } catch (CompletionException wrapped) {
+            throw wrapped.getCause() instanceof RuntimeException failure ? failure : wrapped;
+        }
+    }
+
+    /// Makes the offer on the event loop until it is completed or declined, as the listener does.
+    boolean completes(Consumer<Consumer<Offer>> offer) {
+        CompletableFuture<Boolean> completed = runtime.newFuture();
+        offerOnLoop(offer, completed);
+        return completed.join();
+    }
+
+    private void offerOnLoop(
+            Consumer<Consumer<Offer>> offer, CompletableFuture<Boolean> completed) {
+        runtime.execute(() ->
+                offer.accept(answer -> {
+                    if (answer == Offer.AGAIN) offerOnLoop(offer, completed);
+                    else completed.complete(answer == Offer.COMPLETED);
+                }));
     }
 
     /// Opens a session. Call it, and all else that waits, on a thread of this process.

@@ -41,7 +41,9 @@ public final class SqlAttempt {
         var attempt = new SqlAttempt(run, connection);
         OperationOutcome outcome = OperationOutcome.INFO; // stays if the process ends
         try {
+            long before = connection.completedOnLoop();
             outcome = attempt.finish(statements);
+            if (connection.completedOnLoop() > before) run.mark(SqlMark.RAN_ON_LOOP);
             return outcome;
         } finally {
             for (Consumer<OperationOutcome> listener : attempt.listeners) listener.accept(outcome);

@@ -13,6 +13,8 @@ public enum SqlMark implements CoverageMark {
     PARENT_DELETED,
     CONSTRAINT_VALIDATED,
     SEQUENCE_USED,
+    EVENT_LOGGED,
+    RAN_ON_LOOP,
     TABLE_REPLACED,
     COLUMN_REPLACED,
     TABLE_REWRITTEN,

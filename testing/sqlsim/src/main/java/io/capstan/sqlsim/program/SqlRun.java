@@ -15,6 +15,9 @@ public final class SqlRun {
     /// Their statements end at any point, and must still take effect entirely or not at all.
     private static final double SESSIONS_WITH_TIMEOUT = 0.15;
 
+    /// The others run every statement in their threads.
+    private static final double SESSIONS_ON_LOOP = 0.75;
+
     private final ExternalWorkload.Run run;
     private final Isolation isolation;
     private final Randomness random;
@@ -65,6 +68,7 @@ public final class SqlRun {
         var connection =
                 new SqlConnection(
                         process, database, nextNumber(), random.nextBoolean(), this::trace);
+        if (random.chance(SESSIONS_ON_LOOP)) connection.offeringOnLoop();
         connection.execute(
                 "SET default_transaction_isolation = '"
                         + switch (isolation) {

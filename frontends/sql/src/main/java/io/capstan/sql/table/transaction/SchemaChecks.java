@@ -53,6 +53,7 @@ final class SchemaChecks {
     private boolean verifiedInStatement;
     private boolean everVerified;
     private boolean mayGuess = true;
+    private @Nullable SqlCatalog verifiedByCommit;
 
     SchemaChecks(Database database, KvTransaction store, Isolation isolation, TableLocks locks) {
         this.locks = locks;
@@ -62,6 +63,7 @@ final class SchemaChecks {
     }
 
     void beginStatement() {
+        verifiedByCommit = null;
         verifiedInStatement = false;
     }
 
@@ -124,16 +126,13 @@ final class SchemaChecks {
     <T extends @Nullable Object> T verifyWith(
             SqlCatalog catalog, boolean inBlock, Function<KvTransaction, T> read) {
         if (isUpToDate()) return read.apply(store);
-        if (!verifiedInStatement)
-            store.expect(
-                    database.keyspace(),
-                    StorageKeys.CATALOG_VERSION,
-                    catalog.version() == 0 ? null : Bytes.ofLong(catalog.version()));
+        if (!verifiedInStatement) expectCatalog(catalog);
         // The other levels leave the tables to the commit. Having read a version row, they could
         // not move their snapshot past a fence that they set on it themselves.
-        if (isolation == Isolation.READ_COMMITTED && !written.isEmpty())
-            expectTables(catalog, inBlock);
+        boolean verifiesTables = isolation == Isolation.READ_COMMITTED && !written.isEmpty();
+        if (verifiesTables) expectTables(catalog, inBlock);
         T result = read.apply(store);
+        if (verifiesTables && inBlock) mayGuess = false;
         verified.addAll(written);
         verified.addAll(guessed);
         guessed = List.of();
@@ -142,11 +141,27 @@ final class SchemaChecks {
         return result;
     }
 
+    private void expectCatalog(SqlCatalog catalog) {
+        store.expect(
+                database.keyspace(),
+                StorageKeys.CATALOG_VERSION,
+                catalog.version() == 0 ? null : Bytes.ofLong(catalog.version()));
+    }
+
+    /// For a statement that has read nothing and commits at once: lets the commit verify the
+    /// catalog too. Returns false if that would add a keyspace to it.
+    boolean leaveToCommit(SqlCatalog catalog) {
+        if (everVerified
+                || written.size() != 1
+                || !written.getFirst().keyspace().equals(database.keyspace())) return false;
+        verifiedByCommit = catalog;
+        return true;
+    }
+
     private void expectTables(SqlCatalog catalog, boolean inBlock) {
         for (TableVersionRow row : written)
             if (!verified.contains(row) && !isLocked(row)) row.expect(store);
         if (!inBlock || !mayGuess) return;
-        mayGuess = false;
         trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
         guessed =
                 database.recentlyWritten().stream()
@@ -161,6 +176,7 @@ final class SchemaChecks {
     /// After a failed check: returns whether the cause may be a table that was only guessed.
     boolean forgetGuesses() {
         if (guessed.isEmpty()) return false;
+        mayGuess = false;
         guessed = List.of();
         database.forgetWritten();
         return true;
@@ -174,6 +190,7 @@ final class SchemaChecks {
     List<TableVersionRow> expectAtCommit() {
         if (written.isEmpty()) return List.of();
         written.forEach(database::noteWritten);
+        if (verifiedByCommit != null) expectCatalog(verifiedByCommit);
         List<TableVersionRow> all = new ArrayList<>();
         for (TableVersionRow row :
                 Stream.concat(written.stream(), readSerializably.stream()).distinct().toList()) {

@@ -111,6 +111,11 @@ public final class Sequences {
         return values;
     }
 
+    /// Whether [#endStatement] has something to do.
+    public boolean isInStatement() {
+        return !blockSizeInStatement.isEmpty();
+    }
+
     /// Returns what the statement reserved beyond the `CACHE` of each sequence.
     public void endStatement() {
         blockSizeInStatement.forEach((oid, size) -> {

@@ -49,6 +49,7 @@ public final class SqlTransaction {
     private final Isolation isolation;
     private final @Nullable Consistency level;
     private final SchemaChecks checks;
+    private final StatementReads reads;
     private final TableLocks tableLocks;
     private final Set<Integer> writtenTableOids = new LinkedHashSet<>();
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
@@ -60,6 +61,8 @@ public final class SqlTransaction {
     private boolean holdsLocks;
     private boolean inBlock;
     private boolean loadsInStatement;
+    private boolean optimistic;
+    private boolean hasSkippedLock;
 
     public SqlTransaction(
             Database database,
@@ -74,6 +77,7 @@ public final class SqlTransaction {
         this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
+        this.reads = new StatementReads(database.waitLimit());
     }
 
     public Database database() {
@@ -93,6 +97,9 @@ public final class SqlTransaction {
     public Savepoint beginStatement(boolean insideBlock) {
         inBlock = insideBlock;
         loadsInStatement = false;
+        optimistic = false;
+        hasSkippedLock = false;
+        reads.clear();
         verifiedAtAnyReplica = false;
         checks.beginStatement();
         quorumRows.clear();
@@ -102,7 +109,47 @@ public final class SqlTransaction {
 
     /// Under READ COMMITTED, lets the rest of the statement see what has been committed by now.
     public void advanceSnapshot() {
+        if (reads.takesNewSnapshot()) store.beginStatement();
+    }
+
+    /// Lets the store forget the snapshot of a statement that has computed all its rows.
+    public void endStatement() {
+        reads.clear();
         store.beginStatement();
+    }
+
+    /// Undoes the writes of a suspended statement, which then runs again with the same snapshot and
+    /// gets the same [answers][StatementReads].
+    public void rewind(Savepoint beforeStatement) {
+        store.rollbackTo(beforeStatement.writes);
+        reads.rewind();
+    }
+
+    StatementReads reads() {
+        return reads;
+    }
+
+    /// For the only statement of a transaction: lets it read the rows that it would lock for
+    /// writing. The commit verifies those that it then writes, and waits for their holders.
+    public void beOptimistic() {
+        optimistic = isolation == Isolation.READ_COMMITTED;
+    }
+
+    /// From here on the statement takes its locks and makes its checks. Returns false if it has
+    /// skipped a lock, and so must start again.
+    public boolean stopBeingOptimistic() {
+        optimistic = false;
+        return !hasSkippedLock;
+    }
+
+    boolean skipsLock() {
+        hasSkippedLock |= optimistic;
+        return optimistic;
+    }
+
+    /// Whether its reads, locks and commit can be suspended.
+    public boolean canSuspend() {
+        return schemaChange == null && !(level instanceof Consistency.Eventual);
     }
 
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
@@ -234,7 +281,7 @@ public final class SqlTransaction {
     /// verified. While it waits, a restore or a migration can commit, and the cleaner can remove
     /// the old rows.
     public void requireLockedTablesUnchanged() {
-        if (isolation != Isolation.READ_COMMITTED || schemaChange != null) return;
+        if (isolation != Isolation.READ_COMMITTED || schemaChange != null || optimistic) return;
         List<TableVersionRow> locked = checks.written();
         if (!database.computeSeparately(separate -> stillCurrent(locked, separate)).equals(locked))
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
@@ -279,6 +326,7 @@ public final class SqlTransaction {
     /// For a statement that may have written without a read. It follows a change of its table now,
     /// where the commit could only fail; and the commit then needs no read of its own.
     public void verifyWrittenTables() {
+        if (optimistic && checks.leaveToCommit(committed)) return;
         if (isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
             verifyCatalog();
         else verifyCatalogOnce();
@@ -301,6 +349,7 @@ public final class SqlTransaction {
     public void recover(Savepoint beforeStatement) {
         List<TableVersionRow> suspects = checks.unverified();
         boolean guessed = checks.forgetGuesses();
+        reads.clear();
         rollbackTo(beforeStatement);
         store.beginStatement();
         if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;

@@ -17,7 +17,13 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         if (keys.isEmpty()) return new ArrayList<>();
-        return transaction.read(store -> store.getAll(keyspace(), keys));
+        return transaction
+                .reads()
+                .get(
+                        keyspace(),
+                        keys,
+                        null,
+                        rest -> transaction.read(store -> store.getAll(keyspace(), rest)));
     }
 
     @Override
@@ -55,7 +61,16 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         var mode =
                 lock.exclusive() ? KvTransaction.LockMode.EXCLUSIVE : KvTransaction.LockMode.SHARED;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
-            return transaction.lock(table, store -> store.lockAll(keyspace(), keys, mode));
+            if (lock.exclusive() && transaction.skipsLock()) return getAll(keys);
+            return transaction
+                    .reads()
+                    .get(
+                            keyspace(),
+                            keys,
+                            lock,
+                            rest ->
+                                    transaction.lock(
+                                            table, store -> store.lockAll(keyspace(), rest, mode)));
         }
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) {

@@ -1,0 +1,200 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Statements on the event loop, beside the same statements in a thread.
+@Tag("slow")
+class ShortStatementsTest extends SimulatedSqlCases {
+    private static final String[] SCHEMA = {
+        "create table t (id int primary key, n int check (n >= 0), email text unique, twice int generated always as (n * 2) stored)",
+        "create table child (id int primary key, parent int references t on delete cascade)",
+        "create table late (id int primary key, parent int references t deferrable initially deferred)",
+        "create table log (what text, at timestamptz default now())",
+        "create table numbered (id serial primary key, name text unique)",
+        "insert into t values (1, 10, 'a'), (2, 20, 'b')"
+    };
+
+    /// The first word says where the statement must finish, if it is offered on the loop.
+    private static final String SCRIPT =
+            """
+            loop select n, twice from t where id = 1
+            loop select n from t where id = 99
+            loop select id from t where email = 'b'
+            loop select id, n + 1 from t where id in (1, 2, 3) order by n desc limit 5
+            loop update t set n = n + 1 where id = 1 returning n, twice
+            loop update t set n = 0 where id = 99
+            loop update t set email = email || 'x' where email = 'b' returning id, email
+            loop insert into t values (3, 30, 'c'), (4, 40, 'd') returning id
+            loop insert into t values (3, 1) on conflict (id) do update set n = t.n + 1 returning n
+            loop insert into t values (3, 1) on conflict do nothing
+            loop insert into child values (1, 3), (2, 4)
+            loop select t.n from child join t on t.id = parent where child.id = 2
+            loop delete from child where id = 2
+            loop insert into log values ('one')
+            loop select n from t where id = 1 for update
+            thread insert into t values (1, 1)
+            thread insert into t values (5, 1, 'a')
+            thread update t set n = -1 where id = 1
+            thread update t set n = n / 0 where id = 1
+            thread select 1 / (n - 20) from t where id in (1, 2)
+            thread select nothing from t where id = 1
+            thread insert into child values (7, 99)
+            thread insert into late values (7, 99)
+            thread delete from t where id = 3
+            thread select count(*) from child where parent > 0
+            thread select length(repeat(email, 3)) from t where id = 1
+            thread select id from t where id = 1 and random() < 2
+            thread select 't'::regclass::text from t where id = 1
+            thread insert into numbered (name) values ('a') returning id
+            thread insert into numbered (name) values ('a')
+            thread insert into numbered (name) values ('b') returning id
+            loop begin
+            loop insert into log values ('two')
+            loop update t set n = n + 1 where id = 1
+            loop insert into child values (8, 1)
+            loop select n from t where id = 1
+            thread savepoint s
+            thread insert into t values (1, 1)
+            thread select n from t where id = 1
+            thread rollback to s
+            loop update t set n = n + 1 where id = 2
+            loop commit
+            loop begin isolation level serializable
+            loop update t set n = 0 where id = 1
+            loop rollback
+            loop begin read only
+            thread update t set n = 0 where id = 1
+            loop commit
+            loop begin
+            loop insert into late values (7, 99)
+            thread commit
+            thread commit
+            thread select what from log order by 1
+            thread select * from t order by id
+            """;
+
+    private final List<String> requests = new ArrayList<>();
+    private SqlConnection session;
+    private SqlConnection other;
+
+    @BeforeEach
+    void createTables() {
+        session = connect(1);
+        other = connect(2);
+        run(session, SCHEMA);
+    }
+
+    @Override
+    void sentBySql(Operation operation) {
+        if (operation instanceof CommitRequest) requests.add("commit");
+        if (operation instanceof TransactionQuery.Read read)
+            requests.add(read.lock().isPresent() ? "lock" : "read");
+    }
+
+    @Test
+    void bothPathsGiveTheSameAnswersAndErrors() {
+        SqlConnection inThread =
+                on(
+                        session.process(),
+                        () -> new SqlConnection(session.process(), "capstan", 3, false, _ -> {}));
+        run(inThread, "create schema twin", "set search_path = twin");
+        run(inThread, SCHEMA);
+        for (String line : SCRIPT.lines().toList()) {
+            String sql = line.substring(line.indexOf(' ') + 1);
+            long before = session.completedOnLoop();
+            assertThat(answer(session, sql)).as(sql).isEqualTo(answer(inThread, sql));
+            assertThat(line).startsWith(session.completedOnLoop() > before ? "loop" : "thread");
+        }
+    }
+
+    @Test
+    void statementsSendOnlyTheRequestsThatTheyNeed() {
+        run(session, "insert into log values ('first')");
+        assertThat(requestsOf("select n from t where id = 1")).containsExactly("read");
+        assertThat(requestsOf("update t set n = 1 where id = 1")).containsExactly("read", "commit");
+        assertThat(requestsOf("insert into log values ('a')")).containsExactly("commit");
+        assertThat(requestsOf("begin")).isEmpty();
+        assertThat(requestsOf("update t set n = 2 where id = 1"))
+                .containsExactlyInAnyOrder("read", "lock");
+        assertThat(requestsOf("insert into log values ('b')")).isEmpty();
+        assertThat(requestsOf("commit")).containsExactly("commit");
+    }
+
+    @Test
+    void aStatementThatWaitsSeesWhatTheHolderHasChanged() {
+        run(
+                other,
+                "begin",
+                "update t set email = 'new' where id = 1",
+                "update t set n = 21 where id = 2");
+        run(session, "begin");
+        List<String> answer = start(session, "update t set n = 0 where email = 'a'");
+        SqlConnection alone = connect(3);
+        List<String> counted = start(alone, "update t set n = n + 1 where id = 2 returning n");
+        assertThat(run(other, "select count(*) from t where n = 0")).containsExactly(0L);
+        run(other, "commit");
+        pass(1);
+        assertThat(answer).containsExactly("0");
+        assertThat(counted).containsExactly("[[22]]");
+    }
+
+    @Test
+    void timeoutsEndAWaitOnTheLoopAndASchemaChangeIsFollowed() {
+        run(other, "begin", "update t set n = 11 where id = 1");
+        for (String timeout : List.of("lock", "statement")) {
+            String expected = timeout.equals("lock") ? "55P03" : "57014";
+            run(session, "reset all", "set " + timeout + "_timeout = 200");
+            assertThat(answer(session, "update t set n = 0 where id = 1")).startsWith(expected);
+            run(session, "begin", "savepoint s");
+            assertThat(answer(session, "update t set n = 0 where id = 1")).startsWith(expected);
+            assertThat(run(session, "rollback to s", "select n from t where id = 1"))
+                    .containsExactly(10L);
+            run(session, "commit");
+        }
+        run(session, "insert into log values ('lost')");
+        run(other, "commit", "truncate log", "alter table t alter n set default 7");
+        run(session, "insert into log values ('kept')");
+        run(other, "alter table t alter n set default 8");
+        assertThat(run(session, "begin", "insert into t (id) values (9) returning n"))
+                .containsExactly(8L);
+        assertThat(answer(session, "select what from log")).isEqualTo("[[kept]]");
+    }
+
+    private List<String> requestsOf(String sql) {
+        requests.clear();
+        run(session, sql);
+        return List.copyOf(requests);
+    }
+
+    /// The answer arrives in the list.
+    private List<String> start(SqlConnection connection, String sql) {
+        List<String> answer = new ArrayList<>();
+        connection.process().startThread(0, () -> answer.add(execute(connection, sql)), () -> {});
+        pass(1);
+        assertThat(answer).isEmpty();
+        return answer;
+    }
+
+    private String answer(SqlConnection connection, String sql) {
+        return on(connection.process(), () -> execute(connection, sql));
+    }
+
+    private static String execute(SqlConnection connection, String sql) {
+        try {
+            return connection.execute(sql).toString();
+        } catch (SqlException error) {
+            return error.state().code() + " " + error.getMessage();
+        }
+    }
+}
