@@ -162,7 +162,8 @@ public final class NodeRunner implements AutoCloseable {
             inbox.switchTo(loop);
             // RocksDB and the node's identity need some space to start, even on a full disk.
             NodeLog.releaseReserve(disk);
-            RocksStore rocks = register(new RocksStore(folder.store(), inbox));
+            RocksStore rocks =
+                    register(new RocksStore(folder.store(), settings.blockCacheBytes(), inbox));
             ExecutorService storeWriter =
                     register(
                             Executors.newSingleThreadExecutor(
@@ -171,7 +172,7 @@ public final class NodeRunner implements AutoCloseable {
                                             .daemon()
                                             .factory()));
             BufferedStore store = new BufferedStore(rocks, storeWriter);
-            register(store::writeBuffer);
+            register(store::writeBuffers);
             storeWriter.execute(BackgroundPriorities::lower);
             links = new FaultyNetwork(network, loops, settings.host().address());
             Ports ports = new Ports(links, disk, store, clock, new SystemEntropy());
@@ -234,7 +235,7 @@ public final class NodeRunner implements AutoCloseable {
             loop.start(
                     host,
                     () -> {
-                        store.writeBuffer();
+                        store.startWriting();
                         rocks.releaseIterators();
                     });
         } catch (Throwable failure) {

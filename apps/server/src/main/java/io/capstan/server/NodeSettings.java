@@ -2,6 +2,7 @@ package io.capstan.server;
 
 import io.capstan.node.host.HostOptions;
 import io.capstan.saga.http.AllowedHosts;
+import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ import java.util.Optional;
 /// - `otlpEndpoint`: the OTLP/HTTP address that receives spans of traced requests, if any.
 /// - `dialOverrides`: replaces the dialled address of some peers; tests put proxies there.
 /// - `sagaHosts`: the hosts that the HTTP steps of sagas may call.
+/// - `blockCacheBytes`: the memory for blocks of the store's files, outside the heap.
 public record NodeSettings(
         HostOptions host,
         BootstrapSource bootstrapSource,
@@ -36,7 +38,8 @@ public record NodeSettings(
         LogFormat logFormat,
         Optional<String> otlpEndpoint,
         Map<String, String> dialOverrides,
-        AllowedHosts sagaHosts) {
+        AllowedHosts sagaHosts,
+        long blockCacheBytes) {
     public NodeSettings {
         dialOverrides = Map.copyOf(dialOverrides);
     }
@@ -65,7 +68,8 @@ public record NodeSettings(
                 logFormat,
                 otlpEndpoint,
                 dialOverrides,
-                AllowedHosts.NONE);
+                AllowedHosts.NONE,
+                RocksStore.SMALL_CACHE_BYTES);
     }
 
     /// The address to dial for a peer that is known by this one.

@@ -1,10 +1,12 @@
 package io.capstan.server.config;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
 import io.capstan.storage.log.LogOptions;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -123,9 +125,27 @@ final class HostSchema {
     static final Setting<Long> ROW_CACHE =
             Setting.of(
                     "storage.row_cache",
+                    "",
                     RangeType.size(0, 64 * GIB),
-                    DEFAULTS.rowCacheBytes(),
+                    new DefaultValue.Derived<>(
+                            "an eighth of the heap",
+                            _ -> wholeMebibytes(Math.min(heapBytes() / 8, 64 * GIB))),
                     "The memory for recently read rows, which are then read without the store.");
+
+    static final Setting<Long> BLOCK_CACHE =
+            Setting.of(
+                    "storage.block_cache",
+                    "",
+                    RangeType.size(MIB, 1024 * GIB),
+                    new DefaultValue.Derived<>(
+                            "a quarter of the memory beside the heap",
+                            _ ->
+                                    wholeMebibytes(
+                                            Math.clamp(
+                                                    (machineBytes() - heapBytes()) / 4,
+                                                    32 * MIB,
+                                                    1024 * GIB))),
+                    "The memory for recently read blocks of the store's files, outside the heap.");
 
     static final Setting<Long> MEMORY_TABLES =
             Setting.of(
@@ -133,8 +153,7 @@ final class HostSchema {
                     "",
                     RangeType.size(0, 1024 * GIB),
                     new DefaultValue.Derived<>(
-                            "a quarter of the heap",
-                            _ -> Optional.of((Runtime.getRuntime().maxMemory() / 4) >> 20 << 20)),
+                            "a quarter of the heap", _ -> wholeMebibytes(heapBytes() / 4)),
                     "What the replicas of memory tables on this node may reserve together.");
 
     static final Setting<Consistency> DEFAULT_LEVEL =
@@ -163,8 +182,23 @@ final class HostSchema {
                     FLUSH_AFTER,
                     KEEP_FREE,
                     ROW_CACHE,
+                    BLOCK_CACHE,
                     MEMORY_TABLES,
                     DEFAULT_LEVEL);
 
     private HostSchema() {}
+
+    private static long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    /// In a container, its limit.
+    private static long machineBytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                .getTotalMemorySize();
+    }
+
+    private static Optional<Long> wholeMebibytes(long bytes) {
+        return Optional.of(bytes / MIB * MIB);
+    }
 }

@@ -58,7 +58,8 @@ public final class NodeSettingsFactory {
                 given.of(TelemetrySchema.LOG_FORMAT),
                 given.find(TelemetrySchema.OTLP_ENDPOINT),
                 via,
-                given.find(NodeSchema.SAGA_HOSTS).orElse(AllowedHosts.NONE));
+                given.find(NodeSchema.SAGA_HOSTS).orElse(AllowedHosts.NONE),
+                given.of(HostSchema.BLOCK_CACHE));
     }
 
     /// The OTLP address that receives the node's log lines, if any.

@@ -17,6 +17,7 @@ import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
+import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.io.IOException;
@@ -176,7 +177,8 @@ public final class LocalCluster implements AutoCloseable {
                         LogFormat.AUTO,
                         Optional.empty(),
                         Map.of(),
-                        plan.sagaHosts()),
+                        plan.sagaHosts(),
+                        RocksStore.SMALL_CACHE_BYTES),
                 transport,
                 false,
                 certificates);

@@ -53,10 +53,13 @@ class SchemaTest {
     @Test
     void theDefaultsMatchTheComponents() {
         Configuration named = accepted("name = n1");
-        // The default of this one follows the heap, which a host does not know.
+        // The defaults of these follow the heap, which a host does not know.
         assertThat(
                         NodeSettingsFactory.hostOptions(
-                                accepted("name = n1", "storage.memory_tables = 256MiB")))
+                                accepted(
+                                        "name = n1",
+                                        "storage.memory_tables = 256MiB",
+                                        "storage.row_cache = 64MiB")))
                 .isEqualTo(
                         HostOptions.named("n1", "127.0.0.1:7400")
                                 .withAdminAddress("127.0.0.1:7080"));

@@ -8,6 +8,7 @@ import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.Transport;
+import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.telemetry.LogFormat;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -43,7 +44,8 @@ final class SingleNode implements AutoCloseable {
                                 LogFormat.AUTO,
                                 Optional.empty(),
                                 Map.of(),
-                                AllowedHosts.NONE),
+                                AllowedHosts.NONE,
+                                RocksStore.SMALL_CACHE_BYTES),
                         transport);
     }
 

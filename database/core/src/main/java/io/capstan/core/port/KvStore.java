@@ -22,6 +22,18 @@ public interface KvStore {
         /// A cursor over the keys in [from, until), ascending; an empty `until` means no bound. The
         /// caller must close it.
         Cursor scan(Bytes from, Bytes until);
+
+        /// Like [#scan], descending.
+        default Cursor scanBackward(Bytes from, Bytes until) {
+            return new ReversedCursor(scan(from, until));
+        }
+
+        /// Like [#scan], for the versions of one row, which a store can find with filters. A key's
+        /// *stem* is all but its last 8 bytes. The keys that have the stem of `from` must be the
+        /// only ones that begin with it, and the range must end after them and before any other.
+        default Cursor scanVersions(Bytes from, Bytes until) {
+            return scan(from, until);
+        }
     }
 
     /// Iterates over rows, as they were when the cursor was created.
@@ -37,7 +49,8 @@ public interface KvStore {
         void close();
     }
 
-    /// A view that does not change. The caller must close it.
+    /// A view that does not change. Any thread may read it while the store is written. The caller
+    /// must close it, and before the store.
     interface Snapshot extends View, AutoCloseable {
         @Override
         void close();

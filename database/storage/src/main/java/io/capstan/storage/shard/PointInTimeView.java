@@ -124,7 +124,7 @@ final class PointInTimeView implements RowView {
     Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
         Bytes from = StoreKeys.version(span.section(), routingKey, time);
         Bytes until = StoreKeys.afterVersions(span.section(), routingKey);
-        try (KvStore.Cursor cursor = store.scan(from, until)) {
+        try (KvStore.Cursor cursor = store.scanVersions(from, until)) {
             return cursor.next() ? row(routingKey, cursor) : Optional.empty();
         }
     }

@@ -29,16 +29,28 @@ final class BatchSorter {
     /// The index of each key's last change, in key order. A batch that deletes a range keeps all
     /// its changes and their order.
     static int[] of(KvBatch batch) {
-        int[] indexes = new int[batch.changes().size()];
-        Arrays.setAll(indexes, index -> index);
-        if (batch.deletesRange()) return indexes;
-        BatchSorter order = new BatchSorter(batch.changes());
+        return batch.deletesRange() ? indexes(batch.changes()) : of(batch.changes());
+    }
+
+    /// The same for changes that delete no range.
+    static int[] of(List<KvBatch.Change> changes) {
+        int[] indexes = indexes(changes);
+        BatchSorter order = new BatchSorter(changes);
         order.mergeSort(indexes.clone(), indexes, 0, indexes.length);
         return order.lastOfEachKey(indexes);
     }
 
+    private static int[] indexes(List<KvBatch.Change> changes) {
+        int[] indexes = new int[changes.size()];
+        Arrays.setAll(indexes, index -> index);
+        return indexes;
+    }
+
     private Bytes keyAt(int index) {
-        KvBatch.Change change = changes.get(index);
+        return keyOf(changes.get(index));
+    }
+
+    static Bytes keyOf(KvBatch.Change change) {
         return change instanceof KvBatch.Change.Put put
                 ? put.key()
                 : ((KvBatch.Change.Delete) change).key();
@@ -58,6 +70,10 @@ final class BatchSorter {
         int middle = (from + until) >>> 1;
         mergeSort(sorted, scratch, from, middle);
         mergeSort(sorted, scratch, middle, until);
+        if (compare(scratch[middle - 1], scratch[middle]) <= 0) {
+            System.arraycopy(scratch, from, sorted, from, until - from);
+            return;
+        }
         int left = from;
         int right = middle;
         for (int next = from; next < until; next++) {

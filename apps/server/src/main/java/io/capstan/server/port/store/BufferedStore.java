@@ -3,47 +3,39 @@ package io.capstan.server.port.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
-import io.capstan.server.port.PortFailure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 
 /// Collects small batches and writes them to the store below as one. [RocksStore] inserts the keys
 /// of a large batch faster, and records that every batch overwrites reach it only once. Used by the
-/// host's loop alone, which goes on while another thread writes a full buffer.
+/// host's loop alone, which goes on while another thread writes full buffers. Any thread may read
+/// and close a snapshot.
 ///
 /// Invariants
-/// 1. Reads see every accepted batch.
+/// 1. Reads see every accepted batch. They look into the buffers, and never wait for a write.
 /// 2. The store below gets whole batches in their order, so a crash still keeps a prefix of them.
-/// 3. Once it is known to refuse the buffer, no batch is accepted and no flush begins.
+/// 3. Once it is known to be full or broken, no batch is accepted.
 public final class BufferedStore implements KvStore {
-    /// The buffer is written before it would exceed this. A read may have to wait for that.
+    /// A buffer is full at half of this at the earliest. Only a single batch makes it larger.
     static final long MAX_BYTES = 2 << 20;
 
-    private record BackgroundWrite(KvBatch changes, CompletableFuture<Boolean> succeeded) {}
+    /// While more than this waits in full buffers, a write waits for the oldest of them. It returns
+    /// STALLED instead if the store below does.
+    static final long MAX_QUEUED_BYTES = 8 << 20;
 
     private final KvStore below;
-    private final Executor writer;
+    private final BufferQueue queue;
     private final View latest = new LatestView();
-    private final List<Long> waitingFlushes = new ArrayList<>();
-
-    private KvBatch buffer = new KvBatch();
+    private WriteBuffer buffer = new WriteBuffer();
     private long bufferLimit = drawLimit();
-    private @Nullable BackgroundWrite background;
-
-    /// The buffer in key order, while the store below does not take it.
-    private @Nullable NavigableMap<Bytes, Optional<Bytes>> refused;
 
     /// `writer` writes full buffers, one at a time.
     public BufferedStore(KvStore below, Executor writer) {
         this.below = below;
-        this.writer = writer;
+        queue = new BufferQueue(below, writer);
     }
 
     /// Replicas get the same changes. With equal limits they would all be busy at the same moment.
@@ -53,75 +45,46 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public WriteResult write(KvBatch batch) {
-        boolean bypasses = batch.bytes() > MAX_BYTES || batch.deletesRange();
-        boolean isFull = !buffer.isEmpty() && buffer.bytes() + batch.bytes() > bufferLimit;
-        if (bypasses || refused != null || (isFull && !awaitBackgroundWrite())) {
-            WriteResult result = writeBuffer();
-            if (result != WriteResult.DONE) return result;
-        } else if (isFull) startBackgroundWrite();
-        if (bypasses) return below.write(batch);
-        buffer.addAll(batch);
+        if (batch.deletesRange()) {
+            WriteResult result = writeBuffers();
+            return result == WriteResult.DONE ? below.write(batch) : result;
+        }
+        if (buffer.bytes() + batch.bytes() > MAX_BYTES) startWriting();
+        WriteResult room = makeRoom();
+        if (room != WriteResult.DONE) return room;
+        buffer.append(batch);
+        if (buffer.bytes() >= bufferLimit) enqueue(() -> {});
         return WriteResult.DONE;
     }
 
-    private void startBackgroundWrite() {
-        KvBatch full = buffer;
-        background =
-                new BackgroundWrite(
-                        full,
-                        CompletableFuture.supplyAsync(
-                                        () -> below.write(full) == WriteResult.DONE, writer)
-                                .exceptionally(_ -> false));
-        buffer = new KvBatch();
+    private WriteResult makeRoom() {
+        if (queue.lastResult() != WriteResult.DONE) queue.start();
+        else if (queue.bytes() > MAX_QUEUED_BYTES) queue.await(MAX_QUEUED_BYTES);
+        WriteResult result = queue.lastResult();
+        boolean bridgesStall = result == WriteResult.STALLED && queue.bytes() <= MAX_QUEUED_BYTES;
+        return bridgesStall ? WriteResult.DONE : result;
+    }
+
+    private void enqueue(Runnable afterWrite) {
+        queue.add(buffer, afterWrite);
+        buffer = new WriteBuffer();
         bufferLimit = drawLimit();
+        queue.start();
     }
 
-    /// Returns false if it failed. Its changes are then back in the buffer, so that the loop
-    /// repeats the write and sees the reason.
-    private boolean awaitBackgroundWrite() {
-        BackgroundWrite started = background;
-        background = null;
-        if (started == null || started.succeeded().join()) return true;
-        started.changes().addAll(buffer);
-        buffer = started.changes();
-        return false;
+    /// Begins to empty the buffers, or tries again. Call it whenever the host is idle. Throws if
+    /// the store below is broken.
+    public void startWriting() {
+        queue.lastResult();
+        if (buffer.changes().isEmpty()) queue.start();
+        else enqueue(() -> {});
     }
 
-    /// Tries to empty the buffer. Call it whenever the host is idle.
-    public WriteResult writeBuffer() {
-        awaitBackgroundWrite();
-        if (buffer.isEmpty()) return WriteResult.DONE;
-        WriteResult result = below.write(buffer);
-        if (result != WriteResult.DONE) {
-            if (refused == null) refused = bufferByKey();
-            return result;
-        }
-        buffer = new KvBatch();
-        refused = null;
-        waitingFlushes.forEach(below::flush);
-        waitingFlushes.clear();
-        return result;
-    }
-
-    /// A broken store must stop the node, not just the replica that happens to read. So its failure
-    /// is left to the next write.
-    private void writeBufferBeforeRead() {
-        if (refused != null) return;
-        try {
-            writeBuffer();
-        } catch (PortFailure | StoreReopenRequired e) {
-            refused = bufferByKey();
-        }
-    }
-
-    /// An empty value is a deletion. The buffer never holds deleted ranges.
-    private NavigableMap<Bytes, Optional<Bytes>> bufferByKey() {
-        NavigableMap<Bytes, Optional<Bytes>> values = new TreeMap<>();
-        for (KvBatch.Change change : buffer.changes())
-            if (change instanceof KvBatch.Change.Put put)
-                values.put(put.key(), Optional.of(put.value()));
-            else values.put(((KvBatch.Change.Delete) change).key(), Optional.empty());
-        return values;
+    /// Tries to empty the buffers, and waits for the result.
+    public WriteResult writeBuffers() {
+        startWriting();
+        queue.await(0);
+        return queue.lastResult();
     }
 
     @Override
@@ -131,77 +94,72 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public Snapshot snapshot() {
-        writeBufferBeforeRead();
-        return refused == null ? below.snapshot() : new OverlaySnapshot(refused, below.snapshot());
+        List<SortedChanges> runs = runs();
+        Snapshot stored = below.snapshot();
+        return new OverlayView(runs, stored, stored::close);
+    }
+
+    /// The newest first. Take them before reading the store below: a buffer may move there at any
+    /// time.
+    private List<SortedChanges> runs() {
+        List<SortedChanges> runs = new ArrayList<>();
+        buffer.addRunsTo(runs);
+        for (WriteBuffer full : queue.newestFirst()) full.addRunsTo(runs);
+        return runs;
     }
 
     @Override
     public void flush(long ticket) {
-        if (writeBuffer() == WriteResult.DONE) below.flush(ticket);
-        else waitingFlushes.add(ticket);
+        enqueue(() -> below.flush(ticket));
     }
 
     @Override
     public void compact(Bytes from, Bytes until) {
-        writeBufferBeforeRead();
-        below.compact(from, until);
+        enqueue(() -> below.compact(from, until));
     }
 
     @Override
     public long estimatedBytes(Bytes from, Bytes until) {
-        writeBufferBeforeRead();
-        return below.estimatedBytes(from, until);
+        long estimate = 0;
+        for (SortedChanges run : runs()) estimate += run.bytes(from, until);
+        estimate += below.estimatedBytes(from, until);
+        if (estimate >= RocksStore.MAX_COUNTED_BYTES) return estimate;
+        return KvStore.countBytes(latest, from, until, RocksStore.MAX_COUNTED_BYTES);
     }
 
     @Override
     public boolean requireVersion(int version) {
-        awaitBackgroundWrite();
         return below.requireVersion(version);
     }
 
     @Override
     public long unflushedBytes() {
-        BackgroundWrite started = background;
-        long unwritten =
-                started == null || started.succeeded().getNow(false)
-                        ? 0
-                        : started.changes().bytes();
-        return buffer.bytes() + unwritten + below.unflushedBytes();
+        return buffer.bytes() + queue.bytes() + below.unflushedBytes();
     }
 
     private final class LatestView implements View {
+        private View now() {
+            return new OverlayView(runs(), below.latest(), () -> {});
+        }
+
         @Override
         public Optional<Bytes> get(Bytes key) {
-            writeBufferBeforeRead();
-            return refused != null && refused.containsKey(key)
-                    ? refused.get(key)
-                    : below.latest().get(key);
+            return now().get(key);
         }
 
         @Override
         public Cursor scan(Bytes from, Bytes until) {
-            writeBufferBeforeRead();
-            return refused == null
-                    ? below.latest().scan(from, until)
-                    : new OverlayCursor(refused, below.latest(), from, until);
-        }
-    }
-
-    private record OverlaySnapshot(NavigableMap<Bytes, Optional<Bytes>> changes, Snapshot stored)
-            implements Snapshot {
-        @Override
-        public Optional<Bytes> get(Bytes key) {
-            return changes.containsKey(key) ? changes.get(key) : stored.get(key);
+            return now().scan(from, until);
         }
 
         @Override
-        public Cursor scan(Bytes from, Bytes until) {
-            return new OverlayCursor(changes, stored, from, until);
+        public Cursor scanBackward(Bytes from, Bytes until) {
+            return now().scanBackward(from, until);
         }
 
         @Override
-        public void close() {
-            stored.close();
+        public Cursor scanVersions(Bytes from, Bytes until) {
+            return now().scanVersions(from, until);
         }
     }
 }

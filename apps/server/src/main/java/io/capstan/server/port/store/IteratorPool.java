@@ -3,10 +3,8 @@ package io.capstan.server.port.store;
 import java.util.ArrayDeque;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
-import org.rocksdb.RocksIterator;
 
-/// A pool of iterators over the newest state: creating one costs more than looking up a row with
-/// it.
+/// A pool of iterators for point reads: creating one costs more than looking up a row with it.
 ///
 /// An iterator sees the state as of its creation, and keeps the memory tables and files of that
 /// moment alive. So no iterator outlives the next write, and no idle one outlives [#closeIdle].
@@ -16,7 +14,7 @@ final class IteratorPool {
 
     private final RocksDB db;
     private final ReadOptions reads;
-    private final ArrayDeque<RocksIterator> idle = new ArrayDeque<>(MAX_IDLE);
+    private final ArrayDeque<NativeIterator> idle = new ArrayDeque<>(MAX_IDLE);
     private long version;
 
     IteratorPool(RocksDB db, ReadOptions reads) {
@@ -30,13 +28,13 @@ final class IteratorPool {
         return version;
     }
 
-    synchronized RocksIterator acquire() {
-        RocksIterator known = idle.poll();
-        return known != null ? known : db.newIterator(reads);
+    synchronized NativeIterator acquire() {
+        NativeIterator known = idle.poll();
+        return known != null ? known : new NativeIterator(db.newIterator(reads));
     }
 
     /// Returns an iterator; `seen`: the value of [#version] when it was acquired.
-    synchronized void release(RocksIterator used, long seen) {
+    synchronized void release(NativeIterator used, long seen) {
         if (seen == version && idle.size() < MAX_IDLE) idle.push(used);
         else used.close();
     }
@@ -49,6 +47,6 @@ final class IteratorPool {
 
     /// Closes the idle iterators.
     synchronized void closeIdle() {
-        for (RocksIterator each = idle.poll(); each != null; each = idle.poll()) each.close();
+        for (NativeIterator each = idle.poll(); each != null; each = idle.poll()) each.close();
     }
 }

@@ -2,48 +2,109 @@ package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.port.KvStore;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Iterates over stored rows as if some changes had been written to them.
 final class OverlayCursor implements KvStore.Cursor {
-    private final NavigableMap<Bytes, Optional<Bytes>> changes;
-    private final KvStore.Cursor stored;
-    private Map.@Nullable Entry<Bytes, Optional<Bytes>> nextChange;
-    private boolean hasStored;
-    private Bytes key = Bytes.EMPTY;
-    private Optional<Bytes> value = Optional.empty();
+    /// The changes of one run that the cursor has yet to pass.
+    private static final class Remainder {
+        final SortedChanges run;
+        int next;
+        int count;
 
-    /// `changes` must stay as they are; an empty value is a deletion.
-    OverlayCursor(
-            NavigableMap<Bytes, Optional<Bytes>> changes,
-            KvStore.View view,
+        Remainder(SortedChanges run, int next, int count) {
+            this.run = run;
+            this.next = next;
+            this.count = count;
+        }
+
+        Bytes key() {
+            return run.keyAt(next);
+        }
+    }
+
+    /// The newest first; none is empty.
+    private final List<Remainder> remainders;
+
+    private final KvStore.Cursor stored;
+
+    /// 1 for ascending keys, -1 for descending ones.
+    private final int direction;
+
+    /// The newest run with the next key that has a change.
+    private @Nullable Remainder nextChange;
+
+    private boolean hasStored;
+    private boolean storedIsPassed = true;
+    private Bytes key = Bytes.EMPTY;
+
+    /// Null on a stored row, whose value is copied only if it is wanted.
+    private @Nullable Bytes changedValue;
+
+    private OverlayCursor(List<Remainder> remainders, KvStore.Cursor stored, int direction) {
+        this.remainders = remainders;
+        this.stored = stored;
+        this.direction = direction;
+        findNextChange();
+    }
+
+    /// `runs`: the newest first. `stored`: a new cursor with the same range and direction.
+    static KvStore.Cursor of(
+            List<SortedChanges> runs,
+            KvStore.Cursor stored,
             Bytes from,
-            Bytes until) {
-        this.changes = until.isEmpty() ? changes : changes.headMap(until, false);
-        nextChange = this.changes.ceilingEntry(from);
-        stored = view.scan(from, until);
-        hasStored = stored.next();
+            Bytes until,
+            boolean backward) {
+        List<Remainder> inRange = new ArrayList<>();
+        for (SortedChanges run : runs) {
+            int start = run.start(from);
+            int end = run.end(start, until);
+            if (start < end)
+                inRange.add(new Remainder(run, backward ? end - 1 : start, end - start));
+        }
+        return inRange.isEmpty() ? stored : new OverlayCursor(inRange, stored, backward ? -1 : 1);
     }
 
     @Override
     public boolean next() {
-        while (hasStored || nextChange != null) {
-            if (nextChange != null
-                    && (!hasStored || nextChange.getKey().compareTo(stored.key()) <= 0)) {
-                key = nextChange.getKey();
-                value = nextChange.getValue();
-                nextChange = changes.higherEntry(key);
-            } else {
-                key = stored.key();
-                value = Optional.of(stored.value());
+        while (true) {
+            if (storedIsPassed) hasStored = stored.next();
+            Remainder change = nextChange;
+            int order = change == null ? 1 : hasStored ? compare(change.key(), stored.key()) : -1;
+            storedIsPassed = hasStored && order >= 0;
+            if (change == null || order > 0) {
+                if (hasStored) key = stored.key();
+                changedValue = null;
+                return hasStored;
             }
-            if (hasStored && stored.key().equals(key)) hasStored = stored.next();
-            if (value.isPresent()) return true;
+            key = change.key();
+            changedValue = change.run.valueAt(change.next);
+            passChanges();
+            if (changedValue != null) return true;
         }
-        return false;
+    }
+
+    private int compare(Bytes one, Bytes other) {
+        return direction > 0 ? one.compareTo(other) : other.compareTo(one);
+    }
+
+    /// Moves all runs past the present key.
+    private void passChanges() {
+        for (int index = remainders.size() - 1; index >= 0; index--) {
+            Remainder each = remainders.get(index);
+            if (!each.key().equals(key)) continue;
+            each.next += direction;
+            if (--each.count == 0) remainders.remove(index);
+        }
+        findNextChange();
+    }
+
+    private void findNextChange() {
+        nextChange = null;
+        for (Remainder each : remainders)
+            if (nextChange == null || compare(each.key(), nextChange.key()) < 0) nextChange = each;
     }
 
     @Override
@@ -53,7 +114,7 @@ final class OverlayCursor implements KvStore.Cursor {
 
     @Override
     public Bytes value() {
-        return value.orElseThrow();
+        return changedValue != null ? changedValue : stored.value();
     }
 
     @Override

@@ -2,57 +2,42 @@ package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.port.KvStore;
-import io.capstan.server.port.PortFailure;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /// Iterates over rows, as of the moment its iterator was created; it pins that state until it is
-/// closed.
+/// closed. The iterator itself knows where its range ends.
 final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
     private final Set<RocksStore.Resource> open;
-    private final RocksIterator rows;
-    private final Bytes from;
-    private final Bytes until;
-    private final Consumer<RocksIterator> end;
+    private final NativeIterator rows;
+    private final boolean backward;
+    private final Runnable release;
     private @Nullable Bytes key;
     private boolean started;
 
-    /// `end` receives the iterator when the cursor is closed.
+    /// `rows` has sought the first row. `release` runs when the cursor is closed.
     RocksCursor(
-            RocksIterator rows,
-            Bytes from,
-            Bytes until,
-            Consumer<RocksIterator> end,
+            NativeIterator rows,
+            boolean backward,
+            Runnable release,
             Set<RocksStore.Resource> open) {
         this.open = open;
         this.rows = rows;
-        this.from = from;
-        this.until = until;
-        this.end = end;
+        this.backward = backward;
+        this.release = release;
         open.add(this);
     }
 
     @Override
     public boolean next() {
-        if (!started) rows.seek(from.toArray());
-        else if (key != null) rows.next();
-        started = true;
-        key = rows.isValid() ? Bytes.wrap(rows.key()) : null;
-        if (key == null) checkHealth();
-        if (key != null && !until.isEmpty() && key.compareTo(until) >= 0) key = null;
-        return key != null;
-    }
-
-    /// An invalid iterator is either at its end or has met an error.
-    private void checkHealth() {
-        try {
-            rows.status();
-        } catch (RocksDBException e) {
-            throw new PortFailure("the store cannot be scanned: " + e.getMessage(), e);
+        if (started) {
+            if (key == null) return false;
+            key = null;
+            rows.step(backward);
         }
+        started = true;
+        if (rows.isOnRow()) key = rows.key();
+        return key != null;
     }
 
     @Override
@@ -65,11 +50,13 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
     @Override
     public Bytes value() {
         if (key == null) throw new IllegalStateException("the cursor is not on a row");
-        return Bytes.wrap(rows.value());
+        return rows.value();
     }
 
     @Override
     public void close() {
-        if (open.remove(this)) end.accept(rows);
+        started = true;
+        key = null;
+        if (open.remove(this)) release.run();
     }
 }

@@ -14,17 +14,16 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
-/// The RocksDB configuration: small enough that three nodes fit on one laptop.
+/// The RocksDB configuration.
 ///
-/// Memory of a node: [#BLOCK_CACHE_BYTES] for blocks read, indexes and filters included, and at
-/// most [#MEMORY_TABLES] memory tables of [#MEMORY_TABLE_BYTES] each. While all are full, writes
-/// return STALLED.
+/// Memory of a node: the block cache for blocks read, indexes and filters included, and at most
+/// [#MEMORY_TABLES] memory tables of [#MEMORY_TABLE_BYTES] each. While all are full, writes return
+/// STALLED.
 ///
 /// RocksDB delays writes before it stops them. Our writes never wait, so RocksDB refuses each write
 /// that it would delay. To get refusals only at real stops, each limit for delays equals the limit
 /// for stops, and there are too few memory tables for the third rule (it needs four).
 final class RocksOptions implements AutoCloseable {
-    static final long BLOCK_CACHE_BYTES = 32L << 20;
     static final long MEMORY_TABLE_BYTES = 32L << 20;
     static final int MEMORY_TABLES = 4;
 
@@ -50,18 +49,35 @@ final class RocksOptions implements AutoCloseable {
     private static final int OPEN_FILES = 256;
     private static final double BLOOM_BITS_PER_KEY = 10;
 
-    private final Cache cache = new LRUCache(BLOCK_CACHE_BYTES);
+    /// A memory table's filter, as a share of its size: 10 bits for an entry of 64 bytes.
+    private static final double MEMORY_TABLE_FILTER_SHARE = 0.02;
+
+    private final Cache cache;
     private final BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final TablePropertiesCollectorFactory deletions =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW, DELETIONS, 0);
-    private final Options options = withInsertHints();
+    private final Options options = withTextOptions();
+    private final boolean knowsStems = StemExtractor.addTo(options);
 
+    RocksOptions(long blockCacheBytes) {
+        cache = new LRUCache(blockCacheBytes);
+    }
+
+    /// Whether the filters contain stems.
+    boolean knowsStems() {
+        return knowsStems;
+    }
+
+    /// The options for which RocksJava has no setter.
+    ///
     /// With a hint, the search for a key's place in the memory table starts at the key inserted
-    /// before. The empty prefix gives all keys one hint. RocksJava has no setter for this option.
-    private static Options withInsertHints() {
+    /// before. The empty prefix gives all keys one hint. The blocks of a deleted file leave the
+    /// cache at once, so that it grows only with the data that is read.
+    private static Options withTextOptions() {
         Properties hints = new Properties();
         hints.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:0");
+        hints.setProperty("uncache_aggressiveness", "300");
         try (DBOptions defaults = new DBOptions();
                 ColumnFamilyOptions family =
                         ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints)) {
@@ -81,6 +97,9 @@ final class RocksOptions implements AutoCloseable {
         return options.setCreateIfMissing(true)
                 .setAllowConcurrentMemtableWrite(false) // one thread writes
                 .setTableFormatConfig(table)
+                .setMemtablePrefixBloomSizeRatio(MEMORY_TABLE_FILTER_SHARE)
+                .setAvoidUnnecessaryBlockingIO(
+                        true) // readers leave the deletion of files to others
                 .setWriteBufferSize(MEMORY_TABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMORY_TABLES - 1) // and one that is being filled
                 .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES_PER_COMPACTION)

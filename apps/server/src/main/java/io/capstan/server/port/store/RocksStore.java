@@ -10,9 +10,9 @@ import io.capstan.server.port.PortFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
@@ -36,7 +35,7 @@ import org.rocksdb.WriteOptions;
 ///
 /// Memory tables are flushed in the order in which they were filled, and each batch lies in one of
 /// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest.
-/// Used by one thread at a time, except that open cursors and snapshots can be used during a write.
+/// One thread at a time writes; others may read meanwhile.
 ///
 /// Invariants
 /// 1. `flushed(t)` is reported once everything written before `flush(t)` is on the device.
@@ -47,6 +46,9 @@ public final class RocksStore implements KvStore, AutoCloseable {
         RocksLibrary.load();
     }
 
+    /// The block cache of tools, and of nodes that share a process.
+    public static final long SMALL_CACHE_BYTES = 32L << 20;
+
     /// Pause before a failed flush is retried.
     private static final long RETRY_MILLIS = 5_000;
 
@@ -56,7 +58,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     /// RocksDB estimates in whole blocks, and often says 0 of a few rows. Up to this size they are
     /// counted instead.
-    private static final long MAX_COUNTED_BYTES = 32 << 10;
+    static final long MAX_COUNTED_BYTES = 32 << 10;
 
     private static final System.Logger LOG = System.getLogger("capstan.store");
 
@@ -67,12 +69,10 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final StoreRequirement requirement;
     private final RocksDB db;
     private final WriteOptions writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
-    private final ReadOptions reads = new ReadOptions();
     private final CompletionListener completions;
     private final DeletedRangeCompactor compactor;
-    private final IteratorPool iterators;
     private final RocksView latest;
-    private final Set<Resource> open = new LinkedHashSet<>();
+    private final Set<Resource> open = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService flusher =
             Executors.newSingleThreadExecutor(
@@ -82,11 +82,17 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final QuotaRecovery quota;
     private final AtomicLong flushedBytes = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
+    private boolean isStalled;
+
+    /// With a small cache.
+    public RocksStore(Path folder, CompletionListener completions) {
+        this(folder, SMALL_CACHE_BYTES, completions);
+    }
 
     /// Opens the store in this folder; creates it if there is none.
-    public RocksStore(Path folder, CompletionListener completions) {
+    public RocksStore(Path folder, long blockCacheBytes, CompletionListener completions) {
         this.completions = completions;
-        options = new RocksOptions();
+        options = new RocksOptions(blockCacheBytes);
         try {
             quota = new QuotaRecovery(folder, closing);
             requirement = StoreRequirement.open(options.forOpening(), folder);
@@ -100,8 +106,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
             throw new PortFailure("cannot open the store in " + folder + ": " + errorText(e), e);
         }
         compactor = new DeletedRangeCompactor(db);
-        iterators = new IteratorPool(db, reads);
-        latest = new RocksView(db, reads, iterators, open);
+        latest = new RocksView(db, null, options.knowsStems(), open);
     }
 
     @Override
@@ -111,7 +116,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     @Override
     public Snapshot snapshot() {
-        return RocksView.SnapshotView.of(db, open);
+        return new RocksView(db, db.getSnapshot(), options.knowsStems(), open);
     }
 
     @Override
@@ -122,16 +127,30 @@ public final class RocksStore implements KvStore, AutoCloseable {
                             + " node");
         // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
         db.setPerfLevel(PerfLevel.DISABLE);
+        if (isStalled && isStopped()) return WriteResult.STALLED;
         byte[] sorted = RocksBatchFormat.encode(batch, BatchSorter.of(batch));
         try (WriteBatch changes = new WriteBatch(sorted)) {
             db.write(writes, changes);
         } catch (RocksDBException e) {
-            return writeResult(e);
+            WriteResult refusal = writeResult(e);
+            isStalled = refusal == WriteResult.STALLED;
+            return refusal;
         }
+        isStalled = false;
         compactor.written(batch);
         writtenBytes.addAndGet(batch.bytes());
-        iterators.invalidate();
+        latest.iterators().invalidate();
         return WriteResult.DONE;
+    }
+
+    /// Cheaper than to sort a batch only to have it refused.
+    private boolean isStopped() {
+        try {
+            return db.getLongProperty("rocksdb.is-write-stopped") != 0
+                    && db.getLongProperty("rocksdb.background-errors") == 0;
+        } catch (RocksDBException e) {
+            return false;
+        }
     }
 
     @Override
@@ -158,7 +177,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     /// The host is idle: releases the iterators that its reads share.
     public void releaseIterators() {
-        iterators.closeIdle();
+        latest.iterators().closeIdle();
     }
 
     /// Returns once the space of all ranges deleted so far is free. For tests.
@@ -277,8 +296,6 @@ public final class RocksStore implements KvStore, AutoCloseable {
         flusher.close();
         compactor.close();
         List.copyOf(open).forEach(Resource::close);
-        iterators.closeIdle();
-        reads.close();
         writes.close();
         requirement.close();
         options.close();

@@ -5,80 +5,100 @@ import io.capstan.core.port.KvStore;
 import io.capstan.server.port.PortFailure;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/// Reads the newest state.
-class RocksView implements KvStore.View {
+/// Reads a snapshot of RocksDB or, without one, its newest state. Any thread may use it.
+///
+/// Each iterator knows where its range ends. Otherwise RocksDB would walk over all deleted keys
+/// beyond it, to find the next one that exists.
+final class RocksView implements KvStore.Snapshot, RocksStore.Resource {
     private final RocksDB db;
-    private final ReadOptions reads;
-    private final IteratorPool iterators;
+    private final @Nullable Snapshot snapshot;
+    private final boolean knowsStems;
     private final Set<RocksStore.Resource> open;
+    private final ReadOptions pointReads;
+    private final IteratorPool iterators;
 
+    /// `knowsStems`: whether the database has a [StemExtractor].
     RocksView(
-            RocksDB db, ReadOptions reads, IteratorPool iterators, Set<RocksStore.Resource> open) {
+            RocksDB db,
+            @Nullable Snapshot snapshot,
+            boolean knowsStems,
+            Set<RocksStore.Resource> open) {
         this.db = db;
-        this.reads = reads;
-        this.iterators = iterators;
+        this.snapshot = snapshot;
+        this.knowsStems = knowsStems;
         this.open = open;
+        pointReads = new ReadOptions().setSnapshot(snapshot).setPrefixSameAsStart(true);
+        iterators = new IteratorPool(db, pointReads);
+        open.add(this);
+    }
+
+    IteratorPool iterators() {
+        return iterators;
     }
 
     @Override
     public Optional<Bytes> get(Bytes key) {
         try {
-            return Optional.ofNullable(db.get(reads, key.toArray())).map(Bytes::wrap);
+            return Optional.ofNullable(db.get(pointReads, key.toArray())).map(Bytes::wrap);
         } catch (RocksDBException e) {
             throw new PortFailure("cannot read the store: " + e.getMessage(), e);
         }
     }
 
     @Override
-    public KvStore.Cursor scan(Bytes from, Bytes until) {
+    public KvStore.Cursor scanVersions(Bytes from, Bytes until) {
+        if (!knowsStems) return scan(from, until);
         long seen = iterators.version();
-        return new RocksCursor(
-                iterators.acquire(), from, until, used -> iterators.release(used, seen), open);
+        NativeIterator rows = iterators.acquire();
+        rows.seek(from);
+        return new RocksCursor(rows, false, () -> iterators.release(rows, seen), open);
     }
 
-    /// Reads the state of one moment.
-    static final class SnapshotView extends RocksView
-            implements KvStore.Snapshot, RocksStore.Resource {
-        private final RocksDB db;
-        private final Snapshot snapshot;
-        private final ReadOptions reads;
-        private final IteratorPool iterators;
-        private final Set<RocksStore.Resource> open;
+    @Override
+    public KvStore.Cursor scan(Bytes from, Bytes until) {
+        return cursor(from, until, false);
+    }
 
-        static SnapshotView of(RocksDB db, Set<RocksStore.Resource> open) {
-            Snapshot snapshot = db.getSnapshot();
-            ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
-            return new SnapshotView(db, snapshot, reads, new IteratorPool(db, reads), open);
-        }
+    @Override
+    public KvStore.Cursor scanBackward(Bytes from, Bytes until) {
+        return cursor(from, until, true);
+    }
 
-        private SnapshotView(
-                RocksDB db,
-                Snapshot snapshot,
-                ReadOptions reads,
-                IteratorPool iterators,
-                Set<RocksStore.Resource> open) {
-            super(db, reads, iterators, open);
-            this.db = db;
-            this.snapshot = snapshot;
-            this.reads = reads;
-            this.iterators = iterators;
-            this.open = open;
-            open.add(this);
-        }
+    private KvStore.Cursor cursor(Bytes from, Bytes until, boolean backward) {
+        // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
+        db.setPerfLevel(PerfLevel.DISABLE);
+        ReadOptions reads = new ReadOptions().setSnapshot(snapshot).setTotalOrderSeek(true);
+        Slice first = backward ? new Slice(from.toArray()) : null;
+        Slice end = until.isEmpty() ? null : new Slice(until.toArray());
+        if (first != null) reads.setIterateLowerBound(first);
+        if (end != null) reads.setIterateUpperBound(end);
+        NativeIterator rows = new NativeIterator(db.newIterator(reads));
+        if (backward) rows.seekToLast();
+        else rows.seek(from);
+        Runnable release =
+                () -> {
+                    rows.close();
+                    reads.close();
+                    if (first != null) first.close();
+                    if (end != null) end.close();
+                };
+        return new RocksCursor(rows, backward, release, open);
+    }
 
-        /// Cursors created from it stay valid: their iterators pin the state themselves.
-        @Override
-        public void close() {
-            if (!open.remove(this)) return;
-            iterators.invalidate();
-            db.releaseSnapshot(snapshot);
-            snapshot.close();
-            reads.close();
-        }
+    /// Cursors created from it stay valid: their iterators pin the state themselves.
+    @Override
+    public void close() {
+        if (!open.remove(this)) return;
+        iterators.invalidate();
+        if (snapshot != null) db.releaseSnapshot(snapshot);
+        pointReads.close();
     }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +57,8 @@ class BufferedStoreTest {
             KvBatch batch = StoreModel.batch(random, i);
             if (store.write(batch) == KvStore.WriteResult.DONE) StoreModel.apply(batch, model);
             prefixes.add(new TreeMap<>(model));
-            if (i % 7 != 0) continue;
+            if (i % 11 == 0) store.startWriting();
+            if (random.below(3) == 0) continue;
             Bytes key = StoreModel.key(random);
             assertThat(store.latest().get(key)).isEqualTo(Optional.ofNullable(model.get(key)));
 
@@ -64,6 +66,9 @@ class BufferedStoreTest {
                     .containsExactlyElementsOf(model.tailMap(key).keySet());
             assertThat(keys(Bytes.EMPTY, key))
                     .containsExactlyElementsOf(model.headMap(key).keySet());
+            assertThat(StoreModel.keys(store.latest().scanBackward(key, StoreModel.INDEX)))
+                    .containsExactlyElementsOf(
+                            model.subMap(key, true, StoreModel.INDEX, false).descendingKeySet());
             assertThat(StoreModel.rows(store.latest())).isEqualTo(model);
             assertThat(prefixes).contains(StoreModel.rows(rocks.latest()));
         }
@@ -86,19 +91,19 @@ class BufferedStoreTest {
         assertThat(flushes).isEmpty();
 
         nextResult = () -> KvStore.WriteResult.DONE;
-        store.writeBuffer();
+        store.startWriting();
         assertThat(flushes).containsExactly(7L);
         assertThat(rocks.latest().get(KEY)).contains(KEY);
     }
 
     @Test
-    void aSnapshotOfARefusedBufferDoesNotChange() {
+    void aSnapshotOfABufferDoesNotChange() {
         put(KEY);
         nextResult = () -> KvStore.WriteResult.STALLED;
         try (KvStore.Snapshot snapshot = store.snapshot()) {
             nextResult = () -> KvStore.WriteResult.DONE;
             put(Bytes.utf8("later"));
-            store.writeBuffer();
+            store.writeBuffers();
             assertThat(snapshot.get(KEY)).contains(KEY);
             assertThat(StoreModel.rows(snapshot)).isEqualTo(Map.of(KEY, KEY));
         }
@@ -111,17 +116,61 @@ class BufferedStoreTest {
                 () -> {
                     throw new PortFailure("broken");
                 };
+        store.flush(7);
         assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).containsExactly(KEY);
+        assertThat(flushes).isEmpty();
         assertThatThrownBy(() -> put(KEY)).isInstanceOf(PortFailure.class);
     }
 
     @Test
-    void theBufferDoesNotExceedItsLimit() {
-        Bytes half = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 2]);
-        put(half);
+    void readsDoNotWaitForAWriterThatNeverRuns() {
+        store = new BufferedStore(rocks, _ -> {});
+        Bytes large = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES]);
+        put(large);
+        store.flush(7);
+        assertThat(store.latest().get(KEY)).contains(large);
+        assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).containsExactly(KEY);
+        assertThat(store.estimatedBytes(KEY, KEY.prefixEnd())).isGreaterThan(large.length());
         assertThat(rocks.latest().get(KEY)).isEmpty();
-        put(half);
-        assertThat(rocks.latest().get(KEY)).isPresent();
+    }
+
+    @Test
+    void aStallIsBridgedUntilTheQueueIsFull() {
+        nextResult = () -> KvStore.WriteResult.STALLED;
+        Bytes large = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES]);
+        for (long bytes = 0; bytes < BufferedStore.MAX_QUEUED_BYTES; bytes += large.length())
+            assertThat(put(large)).isEqualTo(KvStore.WriteResult.DONE);
+        assertThat(put(KEY)).isEqualTo(KvStore.WriteResult.STALLED);
+
+        nextResult = () -> KvStore.WriteResult.DONE;
+        assertThat(put(KEY)).isEqualTo(KvStore.WriteResult.DONE);
+        assertThat(rocks.latest().get(KEY)).contains(large);
+    }
+
+    @Test
+    void otherThreadsReadSnapshotsWhileBuffersAreWritten() throws Exception {
+        Randomness random = new Randomness(1);
+        TreeMap<Bytes, Bytes> model = new TreeMap<>();
+        List<Future<?>> checks = new ArrayList<>();
+        try (ExecutorService writer = Executors.newSingleThreadExecutor();
+                ExecutorService readers = Executors.newFixedThreadPool(2)) {
+            store = new BufferedStore(rocks, writer);
+            for (int i = 0; i < 300; i++) {
+                KvBatch batch = StoreModel.batch(random, i);
+                store.write(batch);
+                StoreModel.apply(batch, model);
+                if (i % 2 == 0) store.startWriting();
+                KvStore.Snapshot snapshot = store.snapshot();
+                Map<Bytes, Bytes> expected = new TreeMap<>(model);
+                checks.add(
+                        readers.submit(() -> {
+                            try (snapshot) {
+                                assertThat(StoreModel.rows(snapshot)).isEqualTo(expected);
+                            }
+                        }));
+            }
+        }
+        for (Future<?> check : checks) check.get();
     }
 
     @ParameterizedTest
@@ -147,21 +196,6 @@ class BufferedStoreTest {
         }
     }
 
-    @Test
-    void aFailureInTheBackgroundReachesTheLoopBeforeAnyFlush() {
-        Bytes half = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 2]);
-        put(half);
-        nextResult =
-                () -> {
-                    throw new PortFailure("broken");
-                };
-        assertThat(put(half)).isEqualTo(KvStore.WriteResult.DONE);
-
-        assertThat(store.unflushedBytes()).isGreaterThan(BufferedStore.MAX_BYTES);
-        assertThatThrownBy(() -> store.flush(7)).isInstanceOf(PortFailure.class);
-        assertThat(flushes).isEmpty();
-    }
-
     private KvStore.WriteResult put(Bytes value) {
         KvBatch batch = new KvBatch();
         batch.put(KEY, value);
@@ -169,11 +203,7 @@ class BufferedStoreTest {
     }
 
     private List<Bytes> keys(Bytes from, Bytes until) {
-        List<Bytes> keys = new ArrayList<>();
-        try (KvStore.Cursor cursor = store.latest().scan(from, until)) {
-            while (cursor.next()) keys.add(cursor.key());
-        }
-        return keys;
+        return StoreModel.keys(store.latest().scan(from, until));
     }
 
     private final class RefusingStore implements KvStore {

@@ -25,13 +25,15 @@ class RocksOptionsTest {
 
     /// RocksDB delays writes before it stops them, and refuses a write that must not wait for that.
     @Test
-    void writesAreRefusedOnlyWhenAllMemoryTablesAreFull() throws RocksDBException {
-        try (RocksOptions options = new RocksOptions();
+    void writesAreRefusedOnlyWhenAllMemoryTablesAreFull() throws Exception {
+        try (RocksOptions options = new RocksOptions(RocksStore.SMALL_CACHE_BYTES);
                 RocksDB db = RocksDB.open(options.forOpening(), folder.toString());
-                WriteOptions writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
+                WriteOptions writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+                // Closing would wait for ever while it is paused.
+                AutoCloseable _ = db::continueBackgroundWork) {
             db.pauseBackgroundWork();
             long tables = RocksOptions.MEMORY_TABLES - 1L;
-            long fitting = tables * RocksOptions.MEMORY_TABLE_BYTES / VALUE_BYTES;
+            long fitting = tables * (RocksOptions.MEMORY_TABLE_BYTES / VALUE_BYTES - 2);
             byte[] value = new byte[VALUE_BYTES];
             for (int i = 0; i < fitting; i++)
                 db.put(writes, ("k" + i).getBytes(StandardCharsets.UTF_8), value);
@@ -48,7 +50,6 @@ class RocksOptionsTest {
                             e ->
                                     assertThat(e.getStatus().getCode())
                                             .isEqualTo(Status.Code.Incomplete));
-            db.continueBackgroundWork();
         }
     }
 }

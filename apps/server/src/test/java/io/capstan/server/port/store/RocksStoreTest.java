@@ -91,13 +91,13 @@ class RocksStoreTest {
     void readsSeeEarlierWrites() {
         try (RocksStore store = new RocksStore(folder, gathered)) {
             for (int i = 0; i < 20; i++) {
-                put(store, "a", "old " + i);
+                put(store, "a12345678", "old " + i);
                 assertThat(first(store)).isEqualTo("old " + i);
-                KvStore.Cursor across = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY);
-                KvStore.Cursor beside = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY);
+                KvStore.Cursor across = versions(store);
+                KvStore.Cursor beside = versions(store);
                 assertThat(across.next() && beside.next()).isTrue();
                 beside.close();
-                put(store, "a", "new " + i);
+                put(store, "a12345678", "new " + i);
                 assertThat(across.value().utf8()).isEqualTo("old " + i);
                 across.close();
                 assertThat(first(store)).isEqualTo("new " + i);
@@ -108,10 +108,14 @@ class RocksStoreTest {
     }
 
     private static String first(RocksStore store) {
-        try (KvStore.Cursor cursor = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
+        try (KvStore.Cursor cursor = versions(store)) {
             assertThat(cursor.next()).isTrue();
             return cursor.value().utf8();
         }
+    }
+
+    private static KvStore.Cursor versions(RocksStore store) {
+        return store.latest().scanVersions(Bytes.utf8("a00000000"), Bytes.utf8("b"));
     }
 
     @Test

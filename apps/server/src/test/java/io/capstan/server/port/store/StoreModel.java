@@ -4,6 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,6 +64,14 @@ final class StoreModel {
         TreeMap<Bytes, Bytes> rows = new TreeMap<>();
         into(rows, view.scan(Bytes.EMPTY, Bytes.EMPTY));
         return rows;
+    }
+
+    static List<Bytes> keys(KvStore.Cursor scan) {
+        List<Bytes> keys = new ArrayList<>();
+        try (scan) {
+            while (scan.next()) keys.add(scan.key());
+        }
+        return keys;
     }
 
     static void into(SortedMap<Bytes, Bytes> rows, KvStore.Cursor scan) {

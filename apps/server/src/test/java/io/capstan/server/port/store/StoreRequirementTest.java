@@ -33,7 +33,7 @@ class StoreRequirementTest {
         try (RocksStore store = open()) {
             store.requireVersion(2);
         }
-        try (RocksOptions options = new RocksOptions()) {
+        try (RocksOptions options = new RocksOptions(RocksStore.SMALL_CACHE_BYTES)) {
             assertThatThrownBy(() -> RocksDB.open(options.forOpening(), folder.toString()).close())
                     .isInstanceOf(RocksDBException.class)
                     .hasMessageContaining("cluster version 2")
@@ -61,7 +61,7 @@ class StoreRequirementTest {
         try (RocksStore store = open()) {
             store.requireVersion(1);
         }
-        try (RocksOptions options = new RocksOptions()) {
+        try (RocksOptions options = new RocksOptions(RocksStore.SMALL_CACHE_BYTES)) {
             assertThat(RocksDB.listColumnFamilies(options.forOpening(), folder.toString()))
                     .hasSize(1);
         }

@@ -1,0 +1,117 @@
+package io.capstan.server.port.store;
+
+import static java.lang.foreign.ValueLayout.JAVA_BOOLEAN;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.capstan.core.Bytes;
+import io.capstan.server.port.PortFailure;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/// An iterator of RocksDB that steps and reads through the library's C interface. Through JNI, the
+/// four calls for a row cost as much as RocksDB's own work. Used by one thread at a time.
+@SuppressWarnings("restricted")
+final class NativeIterator implements AutoCloseable {
+    private static final FunctionDescriptor STEP = FunctionDescriptor.ofVoid(JAVA_LONG);
+    private static final FunctionDescriptor FIELD =
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG);
+
+    /// For functions that return at once. A step may read the disk.
+    private static final Linker.Option QUICK = Linker.Option.critical(false);
+
+    private static final MethodHandle NEXT = function("next", STEP);
+    private static final MethodHandle PREVIOUS = function("prev", STEP);
+    private static final MethodHandle IS_VALID =
+            function("valid", FunctionDescriptor.of(JAVA_BOOLEAN, JAVA_LONG), QUICK);
+    private static final MethodHandle KEY = function("key", FIELD, QUICK);
+    private static final MethodHandle VALUE = function("value", FIELD, QUICK);
+
+    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    private static final long LENGTH_AT = Long.BYTES;
+
+    private final RocksIterator rows;
+
+    /// The C interface's iterator, which is a pointer to RocksDB's, and room for a length.
+    private final MemorySegment cell = Arena.ofAuto().allocate(JAVA_LONG, 2);
+
+    NativeIterator(RocksIterator rows) {
+        this.rows = rows;
+        cell.set(JAVA_LONG, 0, rows.getNativeHandle());
+    }
+
+    private static MethodHandle function(
+            String name, FunctionDescriptor type, Linker.Option... options) {
+        MemorySegment address = SymbolLookup.loaderLookup().findOrThrow("rocksdb_iter_" + name);
+        return Linker.nativeLinker().downcallHandle(address, type, options);
+    }
+
+    void seek(Bytes key) {
+        rows.seek(key.toArray());
+    }
+
+    void seekToLast() {
+        rows.seekToLast();
+    }
+
+    /// Only on a row, as are [#key] and [#value]: RocksDB would crash the process otherwise.
+    void step(boolean backward) {
+        try {
+            if (backward) PREVIOUS.invokeExact(cell.address());
+            else NEXT.invokeExact(cell.address());
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /// False at the end. Throws if the last move has met an error.
+    boolean isOnRow() {
+        try {
+            if ((boolean) IS_VALID.invokeExact(cell.address())) return true;
+            rows.status();
+            return false;
+        } catch (RocksDBException e) {
+            throw new PortFailure("the store cannot be scanned: " + e.getMessage(), e);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    Bytes key() {
+        try {
+            return copy((long) KEY.invokeExact(cell.address(), cell.address() + LENGTH_AT));
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    Bytes value() {
+        try {
+            return copy((long) VALUE.invokeExact(cell.address(), cell.address() + LENGTH_AT));
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    private Bytes copy(long address) {
+        byte[] bytes = new byte[(int) MEMORY.get(JAVA_LONG, cell.address() + LENGTH_AT)];
+        MemorySegment.copy(MEMORY, JAVA_BYTE, address, bytes, 0, bytes.length);
+        return Bytes.wrap(bytes);
+    }
+
+    private static RuntimeException unchecked(Throwable failure) {
+        if (failure instanceof Error error) throw error;
+        return new IllegalStateException("cannot call RocksDB", failure);
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+}
