@@ -33,10 +33,11 @@ for name in scale seconds rounds warm; do number "${name^^}" "${!name}" 1 9999; 
 declare -A url=()
 
 start_both() { # NODES
+    local half=$((memory / 2))m
     postgres_buffers=${memory}MB start_postgres
     [ "$1" = 1 ] || postgres_buffers=${memory}MB add_replicas
     servers='' background='' pid=()
-    founders=$1 CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms$((memory / 2))m -Xmx$((memory / 2))m} begin_cluster
+    founders=$1 CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms$half -Xmx$half} CAPSTAN_STORAGE_BLOCK_CACHE=$((memory / 2))MiB begin_cluster
     query "$(sql_url 1)" '' # the first connection creates the database
     leader=$(leader_of sql.capstan)
     url=([PostgreSQL]=$postgres_url [Capstan]=$(sql_url "$leader"))
