@@ -87,6 +87,7 @@ public final class NodeRunner implements AutoCloseable {
 
     private final NodeSettings settings;
     private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+    private final EventLoops loops;
     private final HostLoop loop;
     private final PeerNetwork network;
     private final DataFolder folder;
@@ -144,7 +145,7 @@ public final class NodeRunner implements AutoCloseable {
                     certificates.map(
                             files -> register(new NodeSecurity(files, settings.data(), telemetry)));
             openSessions = new NodeSessions(name(), this::id, security.map(NodeSecurity::audit));
-            EventLoops loops = register(transport.loops(name(), settings.loops()));
+            loops = register(transport.loops(name(), settings.loops()));
             NettyNetwork sockets =
                     register(
                             new NettyNetwork(
@@ -287,10 +288,12 @@ public final class NodeRunner implements AutoCloseable {
                 Listener.open(
                         settings.sql().listener(),
                         new PostgresProtocol(sqlSessions),
+                        loops,
                         telemetry,
                         security);
         sqlPort = Optional.of(port);
         telemetry.metrics().registerConnections("sql", port, Listener::connections);
+        telemetry.metrics().registerSqlThreads(port::busyThreads, port::waitingRequests);
     }
 
     /// Where the node listens for PostgreSQL clients, once it is ready.

@@ -79,6 +79,7 @@ public final class NodeSettingsFactory {
                         : Addresses.loopback(0),
                 given.source(SqlSchema.LISTEN) instanceof ConfigSource.Default,
                 number(given, SqlSchema.MAX_CONNECTIONS),
+                number(given, SqlSchema.MAX_THREADS),
                 given.of(SqlSchema.WRITE_TIMEOUT),
                 given.of(SqlSchema.MEMORY),
                 given.of(SqlSchema.TEMPORARY_FILES),

@@ -26,9 +26,18 @@ final class SqlSchema {
     static final Setting<Long> MAX_CONNECTIONS =
             Setting.of(
                     "sql.max_connections",
-                    RangeType.count("connections", 1, 10_000),
-                    (long) PostgresSettings.DEFAULT_MAX_CONNECTIONS,
+                    "",
+                    RangeType.count("connections", 1, 100_000),
+                    new DefaultValue.Derived<>(
+                            "8 for each MiB of heap and at most half the limit of open files, within 500 to 10000",
+                            _ -> Optional.of((long) PostgresSettings.defaultMaxConnections())),
                     "The most SQL sessions on this node. One more is refused with SQLSTATE 53300.");
+    static final Setting<Long> MAX_THREADS =
+            Setting.of(
+                    "sql.max_threads",
+                    RangeType.count("threads", 1, 10_000),
+                    (long) PostgresSettings.DEFAULT_MAX_THREADS,
+                    "The most SQL statements that have a thread at once. Others wait. Up to 64 more threads are reserved for logins and for sessions that hold or release locks.");
     static final Setting<Duration> WRITE_TIMEOUT =
             Setting.of(
                     "sql.write_timeout",
@@ -64,6 +73,7 @@ final class SqlSchema {
             List.of(
                     LISTEN,
                     MAX_CONNECTIONS,
+                    MAX_THREADS,
                     WRITE_TIMEOUT,
                     MEMORY,
                     TEMPORARY_FILES,

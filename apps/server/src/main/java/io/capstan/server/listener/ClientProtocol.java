@@ -1,6 +1,7 @@
 package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
+import io.capstan.gateway.session.GatewaySession;
 
 /// What a listener needs from the protocol that its clients speak.
 public interface ClientProtocol {
@@ -18,11 +19,7 @@ public interface ClientProtocol {
     /// shows whether a client has left. Empty if the protocol has none.
     Bytes harmlessMessage();
 
-    /// The number of the next connection. Only for the listener's thread.
-    int newConnectionId();
-
-    /// Serves a connection until it ends, on the connection's own thread. Calls
-    /// [OpenConnections#admit] before it opens a session. The listener closes the socket
-    /// afterwards.
-    void serve(int id, SocketConnection socket, OpenConnections connections);
+    /// Creates the session of a new connection, on the loop. The session calls
+    /// [OpenConnections#admit] once its client has logged in.
+    GatewaySession open(SocketConnection socket, OpenConnections connections);
 }

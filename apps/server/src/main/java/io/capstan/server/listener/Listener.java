@@ -1,91 +1,80 @@
 package io.capstan.server.listener;
 
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.network.EventLoops;
+import io.capstan.server.port.network.ListeningSocket;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.security.NodeSecurity;
-import java.io.IOException;
+import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.net.StandardSocketOptions;
-import java.nio.channels.ServerSocketChannel;
-import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Listens for the clients of one [ClientProtocol]. One thread accepts connections and watches
-/// their deadlines.
+/// Listens for the clients of one [ClientProtocol]. Their connections share the host's event loop,
+/// so a request can reach the host and be answered without changing threads.
 public final class Listener implements AutoCloseable {
     private static final int BACKLOG = 1024;
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    private final ClientProtocol protocol;
-    private final ServerSocket serverSocket;
+    private final Channel port;
     private final InetSocketAddress address;
     private final OpenConnections connections;
-    private final Thread acceptor;
-    private boolean acceptFails;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     /// Starts to listen. Throws a [PortFailure] if an address that was asked for cannot be bound.
     public static Listener open(
             ListenerSettings settings,
             ClientProtocol protocol,
+            EventLoops loops,
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
-        var port =
-                new Listener(
-                        protocol,
-                        listen(settings, protocol),
-                        new OpenConnections(settings, protocol, refusals, security));
-        port.acceptor.start();
-        return port;
-    }
-
-    private Listener(
-            ClientProtocol protocol, ServerSocket serverSocket, OpenConnections connections) {
-        this.protocol = protocol;
-        this.serverSocket = serverSocket;
-        this.connections = connections;
-        address = (InetSocketAddress) serverSocket.getLocalSocketAddress();
-        acceptor =
-                Thread.ofPlatform()
-                        .name("capstan-" + protocol.portName())
-                        .daemon()
-                        .unstarted(this::run);
-    }
-
-    private static ServerSocket listen(ListenerSettings settings, ClientProtocol protocol) {
+        var connections =
+                new OpenConnections(settings, protocol, loops.hostLoop(), refusals, security);
         try {
-            return bind(settings.listen(), protocol);
+            ListeningSocket socket = loops.listeningSocketOnHostLoop(BACKLOG, connections::add);
+            return new Listener(listen(socket, settings, protocol), connections);
+        } catch (PortFailure failure) {
+            connections.pool().close();
+            throw failure;
+        }
+    }
+
+    private Listener(Channel port, OpenConnections connections) {
+        this.port = port;
+        this.connections = connections;
+        address = (InetSocketAddress) port.localAddress();
+    }
+
+    private static Channel listen(
+            ListeningSocket socket, ListenerSettings settings, ClientProtocol protocol) {
+        try {
+            return bind(socket, settings.listen(), protocol);
         } catch (PortFailure taken) {
             if (!settings.isDefaultAddress()) throw taken;
-            ServerSocket other =
-                    bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), protocol);
-            warn(
-                    protocol,
-                    taken.getMessage()
-                            + "; using loopback port "
-                            + other.getLocalPort()
-                            + " instead. Choose an address with --"
-                            + protocol.portName());
+            Channel other =
+                    bind(
+                            socket,
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                            protocol);
+            System.getLogger("capstan." + protocol.portName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            taken.getMessage()
+                                    + "; using loopback port "
+                                    + ((InetSocketAddress) other.localAddress()).getPort()
+                                    + " instead. Choose an address with --"
+                                    + protocol.portName());
             return other;
         }
     }
 
-    private static ServerSocket bind(InetSocketAddress at, ClientProtocol protocol) {
+    private static Channel bind(
+            ListeningSocket socket, InetSocketAddress at, ClientProtocol protocol) {
         try {
-            ServerSocketChannel channel = ServerSocketChannel.open();
-            try {
-                return channel.setOption(StandardSocketOptions.SO_REUSEADDR, true)
-                        .bind(at, BACKLOG)
-                        .socket();
-            } catch (IOException e) {
-                channel.close();
-                throw e;
-            }
-        } catch (IOException e) {
+            return socket.bind(at, "");
+        } catch (PortFailure failure) {
+            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
             throw new PortFailure(
                     "cannot listen for "
                             + protocol.displayName()
@@ -94,8 +83,8 @@ public final class Listener implements AutoCloseable {
                             + ":"
                             + at.getPort()
                             + ": "
-                            + e.getMessage(),
-                    e);
+                            + cause.getMessage(),
+                    cause);
         }
     }
 
@@ -108,63 +97,21 @@ public final class Listener implements AutoCloseable {
         return connections.count();
     }
 
-    private void run() {
-        while (!serverSocket.isClosed()) {
-            acceptOne();
-            connections.checkDeadlines();
-        }
+    public int busyThreads() {
+        return connections.pool().busyThreads();
     }
 
-    private void acceptOne() {
-        try {
-            serverSocket.setSoTimeout(
-                    connections.count() == 0 ? 0 : (int) CHECK_INTERVAL.toMillis());
-            serve(serverSocket.accept());
-            acceptFails = false;
-        } catch (SocketTimeoutException _) {
-            // It is time to check the deadlines.
-        } catch (IOException e) {
-            if (serverSocket.isClosed()) return;
-            if (!acceptFails)
-                warn(
-                        protocol,
-                        "cannot accept "
-                                + protocol.displayName()
-                                + " connections: "
-                                + e.getMessage());
-            acceptFails = true;
-            // Without free descriptors, every attempt would fail at once.
-            LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
-        }
+    /// How many requests wait for a thread.
+    public int waitingRequests() {
+        return connections.pool().waiting();
     }
 
-    private void serve(Socket socket) throws IOException {
-        try {
-            connections.add(socket.getChannel());
-        } catch (IOException _) {
-            socket.close();
-        }
-    }
-
-    private static void warn(ClientProtocol protocol, String message) {
-        System.getLogger("capstan." + protocol.portName())
-                .log(System.Logger.Level.WARNING, message);
-    }
-
-    /// Stops listening and ends all sessions. Their transactions are rolled back.
+    /// Stops listening and ends all sessions. Their transactions are rolled back. Not for the loop,
+    /// which must still run.
     @Override
     public void close() {
-        if (serverSocket.isClosed()) return;
-        try {
-            serverSocket.close();
-            acceptor.join();
-        } catch (IOException e) {
-            warn(
-                    protocol,
-                    "cannot close the " + protocol.displayName() + " port: " + e.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        if (closed.getAndSet(true)) return;
+        var _ = port.close().awaitUninterruptibly(OpenConnections.GRACE.toMillis());
         connections.closeAll();
     }
 }

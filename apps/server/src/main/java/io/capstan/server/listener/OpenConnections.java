@@ -4,30 +4,30 @@ import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeSecurity;
-import java.io.IOException;
-import java.nio.channels.SocketChannel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
-/// The open connections of a listener, one thread each, and the limits that they share.
-///
-/// The threads are not virtual, because those are not preempted: as many busy statements as there
-/// are cores would stall all other sessions, and the requests to cancel them.
+/// The open connections of a listener, and the limits that they share.
 public final class OpenConnections {
     /// Sockets allowed beyond `maxSessions`, so that cancel requests and refusals get through to a
     /// full node. One more closes the oldest socket that has no session.
     public static final int SPARE_SOCKETS = 128;
 
+    /// When the node stops, running statements have this long to finish, and as long to roll back.
+    static final Duration GRACE = Duration.ofSeconds(1);
+
     /// Memory for large messages that are being read or carried out; beyond it, they are refused.
     private static final int CREDIT_BYTES = 128 << 20;
-
-    /// When the node stops, running statements have this long to finish, and as long to roll back.
-    private static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final long POLL_NANOS = 5_000_000;
 
@@ -35,60 +35,77 @@ public final class OpenConnections {
     private final ClientProtocol protocol;
     private final RefusalListener refusals;
     private final Optional<NodeSecurity> security;
-    private final Set<SocketConnection> sockets = ConcurrentHashMap.newKeySet();
-    private final Set<SocketConnection> withSession = ConcurrentHashMap.newKeySet();
-    private final Semaphore freeSessions;
+    private final WorkerPool pool;
+    private final ConnectionTimer timer;
     private final Semaphore creditBytes = new Semaphore(CREDIT_BYTES);
+
+    /// A connection stays until its socket is closed and its session has ended.
+    private final Set<SocketConnection> all = ConcurrentHashMap.newKeySet();
+
+    // Guarded by this:
+    private final SequencedSet<SocketConnection> withoutSession = new LinkedHashSet<>();
+    private final Set<SocketConnection> withSession = new LinkedHashSet<>();
 
     OpenConnections(
             ListenerSettings settings,
             ClientProtocol protocol,
+            EventLoop loop,
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
         this.security = security;
         this.settings = settings;
         this.protocol = protocol;
         this.refusals = refusals;
-        freeSessions = new Semaphore(settings.maxSessions());
+        pool = new WorkerPool("capstan-" + protocol.portName(), settings.maxThreads());
+        timer = new ConnectionTimer(loop, settings.writeTimeout(), pool);
     }
 
     int count() {
-        return sockets.size();
+        return all.size();
     }
 
-    /// Starts to serve a new connection. Only for the listener's thread.
-    void add(SocketChannel channel) throws IOException {
-        if (count() >= settings.maxSessions() + SPARE_SOCKETS) closeOldestWithoutSession();
-        SocketConnection socket = new SocketConnection(channel, protocol, creditBytes, security);
-        int id = protocol.newConnectionId();
-        sockets.add(socket);
-        try {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("capstan-" + protocol.portName() + "-" + id)
-                    .start(() -> serve(id, socket));
-        } catch (OutOfMemoryError _) {
-            sockets.remove(socket);
-            close(socket, RefusalReason.CROWDED, "the system allows no further thread");
-        }
+    ClientProtocol protocol() {
+        return protocol;
     }
 
-    private void serve(int id, SocketConnection socket) {
-        try {
-            protocol.serve(id, socket, this);
-        } catch (RuntimeException defect) {
-            socket.reportDefect(defect);
-        } finally {
-            if (withSession.remove(socket)) freeSessions.release();
-            socket.releaseAll();
-            sockets.remove(socket);
-            socket.close();
-        }
+    Optional<NodeSecurity> security() {
+        return security;
+    }
+
+    WorkerPool pool() {
+        return pool;
+    }
+
+    ConnectionTimer timer() {
+        return timer;
+    }
+
+    Semaphore creditBytes() {
+        return creditBytes;
+    }
+
+    /// Starts to serve a new connection, on the loop.
+    void add(SocketChannel channel) {
+        var socket = new SocketConnection(channel, this);
+        SocketConnection oldest = addAndMakeRoom(socket);
+        if (oldest != null)
+            oldest.refuse(RefusalReason.CROWDED, "too many connections have not started a session");
+        socket.start(protocol.open(socket, this));
+    }
+
+    private synchronized @Nullable SocketConnection addAndMakeRoom(SocketConnection socket) {
+        boolean isFull =
+                withSession.size() + withoutSession.size() >= maxSessions() + SPARE_SOCKETS;
+        SocketConnection oldest = isFull ? withoutSession.removeFirst() : null;
+        withoutSession.add(socket);
+        all.add(socket);
+        return oldest;
     }
 
     /// Counts the connection as a session until it ends. False if [#maxSessions] are open.
-    public boolean admit(SocketConnection socket) {
-        if (!freeSessions.tryAcquire()) return false;
+    public synchronized boolean admit(SocketConnection socket) {
+        if (withSession.size() >= maxSessions()) return false;
+        withoutSession.remove(socket);
         withSession.add(socket);
         return true;
     }
@@ -97,34 +114,17 @@ public final class OpenConnections {
         return settings.maxSessions();
     }
 
-    private void closeOldestWithoutSession() {
-        sockets.stream()
-                .filter(socket -> !withSession.contains(socket))
-                .max(Comparator.comparingLong(SocketConnection::ageNanos))
-                .ifPresent(oldest -> {
-                    sockets.remove(oldest);
-                    close(
-                            oldest,
-                            RefusalReason.CROWDED,
-                            "too many connections have not started a session");
-                });
+    synchronized boolean hasSession(SocketConnection socket) {
+        return withSession.contains(socket);
     }
 
-    /// Ends the reads and writes that have waited too long, and has busy sessions look whether
-    /// their clients are still there.
-    void checkDeadlines() {
-        for (SocketConnection socket : sockets) {
-            if (socket.isReadOverdue()) socket.endInput(ConnectionEnded.Reason.TIMEOUT);
-            if (socket.isWriteStalled(settings.writeTimeout()))
-                close(socket, RefusalReason.DEAF, "the client does not read its answers");
-            if (socket.isTerminated() && socket.isWriteStalled(GRACE)) socket.close();
-            socket.requestProbeIfBusy();
-        }
+    synchronized void sessionEnded(SocketConnection socket) {
+        if (withSession.remove(socket)) withoutSession.add(socket);
     }
 
-    private void close(SocketConnection socket, RefusalReason why, String words) {
-        report(socket, why, words);
-        socket.close();
+    synchronized void remove(SocketConnection socket) {
+        withoutSession.remove(socket);
+        all.remove(socket);
     }
 
     /// Counts and logs a refusal.
@@ -134,10 +134,11 @@ public final class OpenConnections {
 
     /// Ends every session after its current statement, or else after [#GRACE].
     void closeAll() {
-        sockets.forEach(socket -> socket.endInput(ConnectionEnded.Reason.SHUTDOWN));
+        List.copyOf(all).forEach(socket -> socket.endInput(ConnectionEnded.Reason.SHUTDOWN));
         awaitNone();
-        sockets.forEach(SocketConnection::close);
+        List.copyOf(all).forEach(SocketConnection::abort);
         awaitNone();
+        pool.close();
     }
 
     private void awaitNone() {

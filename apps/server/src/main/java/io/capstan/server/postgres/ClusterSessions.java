@@ -30,10 +30,7 @@ import java.util.function.Supplier;
 /// They share one client. So each sees the commits of the others, as the connections of a pool
 /// expect, but each request is charged to the user of its session.
 public final class ClusterSessions implements SessionFactory, AutoCloseable {
-    /// Each session has a thread of its own.
-    private static final ThreadLocal<Supplier<TraceContext>> SESSION_TRACE =
-            ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
-
+    /// For threads that work for no connection.
     private static final ThreadLocal<Requester> REQUESTER =
             ThreadLocal.withInitial(() -> Requester.FOREGROUND);
 
@@ -70,8 +67,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                         .orElse(node);
         client =
                 CapstanClient.builder()
-                        .requester(REQUESTER::get)
-                        .buildFor(trusted, () -> SESSION_TRACE.get().get());
+                        .requester(ClusterSessions::requester)
+                        .buildFor(trusted, ClusterSessions::trace);
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
@@ -96,6 +93,14 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         jobs.forEach(BackgroundJob::request);
     }
 
+    private static Requester requester() {
+        return SessionSocket.current().map(SessionSocket::requester).orElseGet(REQUESTER::get);
+    }
+
+    private static TraceContext trace() {
+        return SessionSocket.current().map(SessionSocket::trace).orElse(TraceContext.NONE);
+    }
+
     @Override
     public int newProcessId() {
         return local.newProcessId();
@@ -104,8 +109,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     @Override
     public SqlSession open(
             OpenSessionRequest request, Caller caller, SqlClient sqlClient, SessionSocket socket) {
-        SESSION_TRACE.set(socket::trace);
-        REQUESTER.set(new Requester(request.user(), false));
+        // Such a session, of a saga, stays on this thread.
+        if (SessionSocket.current().isEmpty()) REQUESTER.set(new Requester(request.user(), false));
         return engine.open(
                 store,
                 request,

@@ -90,7 +90,10 @@ public final class NodeSessions {
         OpenSession session = open.get(signal.processId());
         if (session == null) return Signal.Result.NOT_FOUND;
         Signal.Result result = session.activity().receive(signal);
-        if (result == Signal.Result.DELIVERED && signal.terminates()) session.socket().terminate();
+        if (result == Signal.Result.DELIVERED) {
+            if (signal.terminates()) session.socket().terminate();
+            else session.socket().cancel();
+        }
         audit(signal, sender, result, "of " + session.activity().user() + " on " + name);
         return result;
     }

@@ -3,6 +3,7 @@ package io.capstan.server.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.gateway.postgres.BackendKey;
 import io.capstan.gateway.postgres.PostgresSession;
+import io.capstan.gateway.session.GatewaySession;
 import io.capstan.server.listener.ClientProtocol;
 import io.capstan.server.listener.OpenConnections;
 import io.capstan.server.listener.SocketConnection;
@@ -11,7 +12,6 @@ import io.capstan.server.security.Caller;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
@@ -55,32 +55,31 @@ public final class PostgresProtocol implements ClientProtocol {
     }
 
     @Override
-    public int newConnectionId() {
-        return factory.newProcessId();
+    public GatewaySession open(SocketConnection socket, OpenConnections connections) {
+        BackendKey key = new BackendKey(factory.newProcessId(), secrets.nextInt());
+        sockets.put(key, socket);
+        return new PostgresSession(
+                socket,
+                engine(socket, connections),
+                key,
+                this::cancel,
+                error -> {
+                    sockets.remove(key);
+                    error.ifPresent(last -> report(last, socket, connections));
+                });
     }
 
-    @Override
-    public void serve(int id, SocketConnection socket, OpenConnections connections) {
-        BackendKey key = new BackendKey(id, secrets.nextInt());
-        sockets.put(key, socket);
-        try {
-            Optional<SqlException> error =
-                    new PostgresSession(socket, engine(socket, connections), key, this::cancel)
-                            .run();
-            if (error.isEmpty()) return;
-            String words = String.valueOf(error.get().getMessage());
-            refusalReason(error.get().state())
-                    .ifPresent(why -> connections.report(socket, why, words));
-            socket.linger();
-        } finally {
-            sockets.remove(key);
-        }
+    private static void report(
+            SqlException error, SocketConnection socket, OpenConnections connections) {
+        String words = String.valueOf(error.getMessage());
+        refusalReason(error.state()).ifPresent(why -> connections.report(socket, why, words));
     }
 
     private SqlEngine engine(SocketConnection socket, OpenConnections connections) {
         return (request, client) -> {
             if (!connections.admit(socket)) throw tooManyClients(connections.maxSessions());
-            String address = ((InetSocketAddress) socket.peer()).getAddress().getHostAddress();
+            socket.chargeTo(request.user());
+            String address = socket.peer().getAddress().getHostAddress();
             Caller caller = new Caller(request.user(), portName(), address);
             return factory.open(request, caller, client, socket);
         };

@@ -11,7 +11,8 @@ public interface SessionFactory {
     /// A number that no other session of the cluster has.
     int newProcessId();
 
-    /// Opens a session, on its own thread. In a secure cluster it has the grants of `caller`.
+    /// Opens a session, on a thread that may wait. In a secure cluster it has the grants of
+    /// `caller`.
     SqlSession open(
             OpenSessionRequest request, Caller caller, SqlClient client, SessionSocket socket);
 }

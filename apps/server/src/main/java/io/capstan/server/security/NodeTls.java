@@ -64,8 +64,9 @@ public final class NodeTls {
                 .map(handler -> handler.engine().getSession());
     }
 
-    public SSLSocket accept(String port, Socket socket) throws IOException {
-        return start(socket, false, refusalLog(port, socket.getRemoteSocketAddress()));
+    /// Starts TLS on an accepted connection whose protocol has just agreed on it.
+    public void upgrade(String port, Channel channel) {
+        start(channel, false, refusalLog(port, channel.remoteAddress()));
     }
 
     void connect(Channel channel, SocketAddress node) {
@@ -73,7 +74,7 @@ public final class NodeTls {
     }
 
     SSLSocket connect(Socket socket) throws IOException {
-        return start(socket, true, refusalLog("native", socket.getRemoteSocketAddress()));
+        return start(socket, refusalLog("native", socket.getRemoteSocketAddress()));
     }
 
     private void start(Channel channel, boolean asClient, Consumer<Throwable> failures) {
@@ -93,8 +94,7 @@ public final class NodeTls {
                 .addFirst(new SslHandler(engine, Thread::startVirtualThread), failureHandler);
     }
 
-    private SSLSocket start(Socket socket, boolean asClient, Consumer<Throwable> failures)
-            throws IOException {
+    private SSLSocket start(Socket socket, Consumer<Throwable> failures) throws IOException {
         var secured =
                 (SSLSocket)
                         context()
@@ -105,7 +105,7 @@ public final class NodeTls {
                                         socket.getInetAddress().getHostAddress(),
                                         socket.getPort(),
                                         true);
-        secured.setUseClientMode(asClient);
+        secured.setUseClientMode(true);
         secured.setSSLParameters(TlsContext.parameters());
         try {
             secured.startHandshake();

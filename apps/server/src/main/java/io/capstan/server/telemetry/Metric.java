@@ -177,6 +177,16 @@ enum Metric {
             "capstan.sql.memory.limit",
             "capstan_sql_memory_limit_bytes",
             "the setting sql.memory; near it, large statements fail with 53200"),
+    SQL_THREADS(
+            Kind.GAUGE,
+            "capstan.sql.threads.busy",
+            "capstan_sql_threads_busy",
+            "threads that run SQL statements or wait in them; the limit is sql.max_threads"),
+    SQL_QUEUED(
+            Kind.GAUGE,
+            "capstan.sql.statements.queued",
+            "capstan_sql_statements_queued",
+            "SQL statements that wait for a thread"),
     SAGAS_RUNNING(
             Kind.GAUGE,
             "capstan.saga.running",

@@ -271,6 +271,15 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
+    public void registerSqlThreads(Supplier<Number> busy, Supplier<Number> queued) {
+        Gauge.builder(Metric.SQL_THREADS.key(), busy)
+                .description(Metric.SQL_THREADS.doc())
+                .register(registry);
+        Gauge.builder(Metric.SQL_QUEUED.key(), queued)
+                .description(Metric.SQL_QUEUED.doc())
+                .register(registry);
+    }
+
     public void registerSagas(Supplier<SagaCounts> counts, Supplier<Number> openBreakers) {
         new SagaMetrics(counts, openBreakers).bindTo(registry);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.listener.OpenConnections;
 import io.capstan.server.listener.SessionSocket;
+import io.capstan.server.port.network.Transport;
 import io.capstan.server.security.Caller;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -143,18 +144,25 @@ class LimitsIT {
                     }
                 };
         var protocol = new PostgresProtocol(none);
-        var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));
+        var askedFor = new PostgresSettings(node.address(), false, 1, 1, Duration.ofSeconds(1));
         try (var telemetry = new Telemetry("n2", Optional.empty());
+                var transport = new Transport();
+                var loops = transport.loops("n2", 1);
                 var port =
                         Listener.open(
                                 PostgresSettings.onLoopback(node.address().getPort()).listener(),
                                 protocol,
+                                loops,
                                 telemetry,
                                 Optional.empty())) {
             assertThat(port.address()).isNotEqualTo(node.address());
             assertThatThrownBy(() ->
                             Listener.open(
-                                    askedFor.listener(), protocol, telemetry, Optional.empty()))
+                                    askedFor.listener(),
+                                    protocol,
+                                    loops,
+                                    telemetry,
+                                    Optional.empty()))
                     .hasMessageContaining("cannot listen for SQL");
         }
     }

@@ -25,11 +25,19 @@ final class SingleNode implements AutoCloseable {
     private final NodeRunner node;
 
     SingleNode(Path folder) {
+        this(folder, MAX_CONNECTIONS, MAX_CONNECTIONS);
+    }
+
+    SingleNode(Path folder, int maxConnections, int maxThreads) {
         int port = LocalPorts.free(1).getFirst();
         String address = "127.0.0.1:" + port;
         var sql =
                 new PostgresSettings(
-                        Addresses.loopback(0), false, MAX_CONNECTIONS, Duration.ofMillis(500));
+                        Addresses.loopback(0),
+                        false,
+                        maxConnections,
+                        maxThreads,
+                        Duration.ofMillis(500));
         node =
                 NodeRunner.start(
                         new NodeSettings(
@@ -51,6 +59,17 @@ final class SingleNode implements AutoCloseable {
 
     InetSocketAddress address() {
         return node.sqlAddress();
+    }
+
+    /// The value of a metric without labels.
+    int gauge(String name) {
+        return node.telemetry()
+                .metrics()
+                .scrape()
+                .lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToInt(line -> (int) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     void drain() {

@@ -8,7 +8,6 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +20,9 @@ final class ExtendedQueries {
     private final Portals portals;
     private final MessageWriter out;
 
+    /// What [#prepareShort] has prepared for [#parse].
+    private @Nullable PreparedStatement preparedShort;
+
     ExtendedQueries(
             ClientConnection connection, SqlSession session, Portals portals, MessageWriter out) {
         this.connection = connection;
@@ -30,16 +32,27 @@ final class ExtendedQueries {
         this.out = out;
     }
 
+    /// Returns whether [#parse] may run on the loop.
+    boolean prepareShort(MessageBody body) {
+        ParseMessage parse = begin(body);
+        preparedShort = session.prepareShort(parse.text(), parse.oids());
+        return preparedShort != null;
+    }
+
     void parse(MessageBody body) {
-        String name = body.text();
-        String text = body.text();
-        List<Integer> oids = new ArrayList<>();
-        for (int left = body.u16(); left > 0; left--) oids.add(body.i32());
-        body.expectEnd();
-        if (name.isEmpty()) statements.close(name);
-        TraceComment.find(text).ifPresent(connection::setTrace);
-        statements.add(name, prepare(text, oids), name.length() + text.length());
+        PreparedStatement statement = preparedShort;
+        preparedShort = null;
+        ParseMessage parse = begin(body);
+        if (statement == null) statement = prepare(parse.text(), parse.oids());
+        statements.add(parse.name(), statement, parse.text());
         out.parseComplete();
+    }
+
+    private ParseMessage begin(MessageBody body) {
+        ParseMessage parse = ParseMessage.read(body);
+        if (parse.name().isEmpty()) statements.close("");
+        TraceComment.find(parse.text()).ifPresent(connection::setTrace);
+        return parse;
     }
 
     private PreparedStatement prepare(String text, List<Integer> oids) {
@@ -49,6 +62,18 @@ final class ExtendedQueries {
                     SqlState.SYNTAX_ERROR,
                     "cannot insert multiple commands into a prepared statement");
         return parsed.isEmpty() ? EmptyStatement.INSTANCE : parsed.getFirst().prepare(oids);
+    }
+
+    boolean bindsAtOnce(MessageBody body) {
+        var _ = body.text();
+        PreparedStatement statement = statements.get(body.text());
+        if (!statement.isShort()) return false;
+        if (statement.knowsColumns()) return true;
+        var _ = FormatCodes.read(body);
+        for (int left = body.u16(); left > 0; left--) {
+            var _ = body.value();
+        }
+        return !FormatCodes.read(body).isPerValue();
     }
 
     void bind(MessageBody body) {
@@ -68,7 +93,12 @@ final class ExtendedQueries {
         portals.add(
                 name,
                 new OpenPortal(
-                        name, statement, statement.bind(parameters), formats, body.length()));
+                        name,
+                        statement,
+                        statement.bind(parameters),
+                        formats,
+                        body.length(),
+                        statements.isUrgent(statementName)));
         out.bindComplete();
     }
 
@@ -98,6 +128,14 @@ final class ExtendedQueries {
         return parameters;
     }
 
+    boolean describesAtOnce(MessageBody body, boolean unnamedExecuteFollows) {
+        Target target = Target.read(body);
+        String name = target.name();
+        if (!target.isPortal()) return statements.get(name).knowsColumns();
+        return portals.contains(name)
+                && portals.get(name).describesAtOnce(unnamedExecuteFollows && name.isEmpty());
+    }
+
     void describe(MessageBody body, boolean unnamedExecuteFollows) {
         Target target = Target.read(body);
         if (target.isPortal()) {
@@ -110,6 +148,14 @@ final class ExtendedQueries {
                 .columns()
                 .ifPresentOrElse(
                         columns -> out.rowDescription(columns, FormatCodes.TEXT), out::noData);
+    }
+
+    /// Returns whether [#execute] may run on the loop, and makes the offer on which that depends.
+    boolean offer(MessageBody body, boolean syncFollows, PendingOffer offer) {
+        String name = body.text();
+        int maxRows = body.i32();
+        body.expectEnd();
+        return portals.contains(name) && portals.get(name).offer(maxRows, syncFollows, offer);
     }
 
     void execute(MessageBody body, boolean syncFollows) {
@@ -127,13 +173,18 @@ final class ExtendedQueries {
         if (portals.contains(name)) return portals.get(name);
         PreparedStatement fetch =
                 session.declaredCursor(name).orElseThrow(() -> Portals.undefined(name));
-        return new OpenPortal(name, fetch, fetch.bind(new Object[0]), FormatCodes.TEXT, 0);
+        return new OpenPortal(name, fetch, fetch.bind(new Object[0]), FormatCodes.TEXT, 0, false);
     }
 
     private void complete(String tag) {
         if (tag.isEmpty()) out.emptyQueryResponse();
         else out.commandComplete(tag);
         portals.commandCompleted(tag, session.transactionStatus());
+    }
+
+    boolean closesAtOnce(MessageBody body) {
+        Target target = Target.read(body);
+        return !target.isPortal() || portals.contains(target.name());
     }
 
     void close(MessageBody body) {
@@ -150,15 +201,15 @@ final class ExtendedQueries {
         portals.close("");
     }
 
-    /// The portal or statement that a Describe or Close names.
-    private record Target(boolean isPortal, String name) {
-        static Target read(MessageBody body) {
-            int kind = body.u8();
-            if (kind != 'P' && kind != 'S')
-                throw MessageBody.violation("invalid message subtype " + kind);
-            String name = body.text();
-            body.expectEnd();
-            return new Target(kind == 'P', name);
-        }
+    /// Whether a Parse, Bind, Describe or Execute concerns one of the [UrgentStatements].
+    boolean isUrgent(MessageType type, MessageBody body) {
+        if (type == MessageType.PARSE)
+            return UrgentStatements.includes(ParseMessage.read(body).text());
+        Target target =
+                type == MessageType.DESCRIBE ? Target.read(body) : new Target(true, body.text());
+        if (type == MessageType.BIND) return statements.isUrgent(body.text());
+        return target.isPortal()
+                ? portals.contains(target.name()) && portals.get(target.name()).isUrgent()
+                : statements.isUrgent(target.name());
     }
 }

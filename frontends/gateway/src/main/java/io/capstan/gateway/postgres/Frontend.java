@@ -8,6 +8,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Passes what a running statement has to say to the client, and the client's `COPY` data back.
@@ -18,11 +19,17 @@ final class Frontend implements SqlClient {
     private final ClientConnection connection;
     private final MessageReader in;
     private final MessageWriter out;
+    private final BooleanSupplier preemption;
     private final Map<String, String> reportedParameters = new LinkedHashMap<>();
     private final Map<String, String> changedParameters = new LinkedHashMap<>();
     private boolean copyingIn;
 
-    Frontend(ClientConnection connection, MessageReader in, MessageWriter out) {
+    Frontend(
+            ClientConnection connection,
+            MessageReader in,
+            MessageWriter out,
+            BooleanSupplier preemption) {
+        this.preemption = preemption;
         this.connection = connection;
         this.in = in;
         this.out = out;
@@ -51,7 +58,12 @@ final class Frontend implements SqlClient {
 
     @Override
     public boolean isCancelled() {
-        return connection.isCancelled();
+        return connection.isCancelled() || isPreempted();
+    }
+
+    /// Whether the statement is cancelled because the pool needs its thread.
+    boolean isPreempted() {
+        return preemption.getAsBoolean();
     }
 
     @Override
@@ -64,7 +76,7 @@ final class Frontend implements SqlClient {
     @Override
     public @Nullable Bytes readCopyData() {
         while (copyingIn) {
-            Bytes piece = in.bodyPiece();
+            Bytes piece = in.awaitBodyPiece();
             if (!piece.isEmpty()) return piece;
             copyingIn = awaitCopyData();
         }
@@ -73,15 +85,15 @@ final class Frontend implements SqlClient {
 
     /// Reads up to the header of the next CopyData. False if the data ends instead.
     private boolean awaitCopyData() {
-        MessageType type = in.next(COPY_TIMEOUT_MILLIS);
+        MessageType type = in.awaitHeader(COPY_TIMEOUT_MILLIS);
         // Drivers send these behind every Execute, before they know that it starts a COPY.
         while (type == MessageType.FLUSH || type == MessageType.SYNC)
-            type = in.next(COPY_TIMEOUT_MILLIS);
+            type = in.awaitHeader(COPY_TIMEOUT_MILLIS);
         if (type == MessageType.COPY_DATA) return true;
         if (type == MessageType.COPY_DONE) return false;
         if (type == MessageType.COPY_FAIL)
             throw new SqlException(
-                    SqlState.QUERY_CANCELED, "COPY from stdin failed: " + in.body().text());
+                    SqlState.QUERY_CANCELED, "COPY from stdin failed: " + in.awaitBody().text());
         throw new FatalError(
                 SqlState.PROTOCOL_VIOLATION,
                 "unexpected message " + type + " during COPY from stdin");

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the first messages of a connection: starts or declines TLS, agrees on protocol version
 /// 3.0, and collects the client's settings.
@@ -25,32 +26,41 @@ final class Handshake {
 
     private static final String PROTOCOL_OPTION_PREFIX = "_pq_.";
 
-    private Handshake() {}
+    private final ClientConnection connection;
+    private final MessageReader in;
+    private final MessageWriter out;
+    private final Set<Integer> requested = new TreeSet<>();
 
-    static StartupRequest read(ClientConnection connection, MessageReader in, MessageWriter out) {
-        connection.setReadDeadline(TIMEOUT_MILLIS);
-        Set<Integer> requested = new TreeSet<>();
-        while (true) {
-            MessageBody packet = in.startupPacket();
+    Handshake(ClientConnection connection, MessageReader in, MessageWriter out) {
+        this.connection = connection;
+        this.in = in;
+        this.out = out;
+        connection.setDeadline(TIMEOUT_MILLIS);
+    }
+
+    /// Null until the client has said what it wants.
+    @Nullable StartupRequest read() {
+        for (MessageBody packet = in.startupPacket(); packet != null; packet = in.startupPacket()) {
             int code = packet.i32();
             if (code == CANCEL_REQUEST)
                 return new StartupRequest.Cancel(new BackendKey(packet.i32(), packet.i32()));
             boolean asksForEncryption = code == SSL_REQUEST || code == GSS_REQUEST;
-            if (!asksForEncryption || !requested.add(code)) return connect(code, packet, out);
-            if (code == SSL_REQUEST && connection.offersTls()) startTls(connection, in);
+            if (!asksForEncryption || !requested.add(code)) return connect(code, packet);
+            if (code == SSL_REQUEST && connection.offersTls()) startTls();
             else connection.write(Bytes.utf8("N"));
         }
+        return null;
     }
 
-    private static void startTls(ClientConnection connection, MessageReader in) {
+    private void startTls() {
         // Anybody on the network could have added these bytes, and they would count as encrypted.
-        if (in.hasBufferedBytes())
+        if (in.hasMoreBytes())
             throw MessageBody.violation("received unencrypted data after the request for TLS");
         connection.write(Bytes.utf8("S"));
         connection.startTls();
     }
 
-    private static StartupRequest connect(int version, MessageBody packet, MessageWriter out) {
+    private StartupRequest connect(int version, MessageBody packet) {
         if (version >>> 16 != 3)
             throw SqlException.unsupported(
                             "frontend protocol " + (version >>> 16) + "." + (version & 0xffff))

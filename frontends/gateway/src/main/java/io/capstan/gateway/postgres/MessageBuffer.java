@@ -5,15 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.capstan.core.Bytes;
 import io.capstan.gateway.session.ClientConnection;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /// Collects outgoing messages, so that the answers to a pipeline leave in one write.
 ///
 /// A message that is begun but not ended, because one of its values failed to encode, is dropped.
 final class MessageBuffer {
-    /// Once this much has been collected it is sent, which waits for a slow client.
+    /// Once this much has been collected it is sent. In the pool, that waits for a slow client.
     static final int FLUSH_BYTES = 32 << 10;
 
     private static final int INITIAL_BYTES = 1 << 10;
+
+    /// A larger buffer leaves with its messages, so that an idle session holds little.
+    private static final int MAX_KEPT_BYTES = 2 << 10;
 
     private final ClientConnection connection;
     private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
@@ -65,9 +69,11 @@ final class MessageBuffer {
     @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated here and never sliced.
     void flush() {
         if (completeBytes == 0) return;
-        Bytes messages = Bytes.wrap(buffer.array(), 0, completeBytes);
+        boolean isKept = buffer.capacity() <= MAX_KEPT_BYTES;
+        byte[] array = isKept ? Arrays.copyOf(buffer.array(), completeBytes) : buffer.array();
+        Bytes messages = Bytes.wrap(array, 0, completeBytes);
         completeBytes = 0;
-        if (buffer.capacity() > 4 * FLUSH_BYTES) buffer = ByteBuffer.allocate(INITIAL_BYTES);
+        if (!isKept) buffer = ByteBuffer.allocate(INITIAL_BYTES);
         connection.write(messages);
     }
 

@@ -3,13 +3,18 @@ package io.capstan.gateway.postgres;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.gateway.session.Priority;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// Handles the messages of an open session one after another, and recovers from their errors.
+/// Takes the messages of an open session one after another, and recovers from their errors.
+///
+/// Each message is first tried on the event loop. If it needs a thread or fails, the pool takes it
+/// and those that have arrived behind it, up to the next ReadyForQuery. No thread waits for the
+/// next message, except in `COPY`.
 final class MessageLoop {
     private final ClientConnection connection;
     private final MessageReader in;
@@ -17,8 +22,10 @@ final class MessageLoop {
     private final Frontend frontend;
     private final SqlSession session;
     private final Portals portals = new Portals();
-    private final SimpleQueries simple;
-    private final ExtendedQueries extended;
+    private final MessageHandler handler;
+    private final InputDeadline deadline;
+    private @Nullable MessageType current;
+    private @Nullable SqlException failure;
     private boolean skipUntilSync;
 
     MessageLoop(
@@ -32,108 +39,139 @@ final class MessageLoop {
         this.out = out;
         this.frontend = frontend;
         this.session = session;
-        simple = new SimpleQueries(connection, session, portals, out);
-        extended = new ExtendedQueries(connection, session, portals, out);
+        handler = new MessageHandler(connection, in, out, session, portals);
+        deadline = new InputDeadline(connection, session);
     }
 
-    /// Returns when the client sends Terminate.
-    void run() {
-        try {
-            endCycle();
-            for (MessageType type = next(); type != MessageType.TERMINATE; type = next()) {
-                if (skipUntilSync && type != MessageType.SYNC) continue;
-                tryHandle(type).ifPresent(this::fail);
-                if (type.endsCycle()) endCycle();
+    /// Handles messages on the loop until one needs the pool. Null if the session waits for its
+    /// client or for the engine.
+    @Nullable PoolStep advance() {
+        for (MessageType type = currentOrNext(); type != null; type = currentOrNext()) {
+            var progress = failure == null ? tryHandle(type, true) : null;
+            if (progress == null) return new PoolStep(Priority.URGENT, this::runCycle);
+            if (progress == MessageHandler.Progress.WAITING) return null;
+            if (progress == MessageHandler.Progress.NEEDS_THREAD) return inPool(type);
+            finish(type);
+        }
+        return null;
+    }
+
+    private @Nullable MessageType currentOrNext() {
+        if (current != null) return current;
+        if (connection.endReason() == ConnectionEnded.Reason.CLOSED)
+            throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
+        if (!connection.isWritable()) return null;
+        current = next();
+        if (current == null) deadline.awaitInput(in.isBetweenMessages());
+        else deadline.stop();
+        return current;
+    }
+
+    private PoolStep inPool(MessageType type) {
+        return new PoolStep(() -> handler.priority(type), this::runCycle);
+    }
+
+    private void runCycle() {
+        for (MessageType type = current; type != null; type = current) {
+            if (failure == null) {
+                var _ = tryHandle(type, false);
             }
-        } finally {
-            portals.closeAll();
+            if (failure != null) fail(failure);
+            finish(type);
+            if (!type.endsCycle()) current = next();
         }
     }
 
-    private MessageType next() {
-        boolean idle = !in.hasBufferedBytes();
-        try {
-            MessageType type = in.next(session.idleTimeoutMillis());
-            if (idle) connection.clearCancellation();
-            return type;
-        } catch (ConnectionEnded ended) {
-            if (ended.reason() == ConnectionEnded.Reason.TIMEOUT && in.isBetweenMessages())
-                throw idleTimeout();
-            throw ended;
+    /// Null until the next message that counts is complete.
+    private @Nullable MessageType next() {
+        while (true) {
+            if (in.isBetweenMessages()) connection.clearCancellation();
+            MessageType type = in.header();
+            if (type == null) return null;
+            if (type == MessageType.TERMINATE)
+                throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
+            if (!skipUntilSync || type == MessageType.SYNC)
+                return !type.needsBody() || in.collectBody() ? type : null;
+            in.finishMessage();
+            deadline.restart();
         }
     }
 
-    private FatalError idleTimeout() {
-        return session.transactionStatus() == TransactionStatus.IDLE
-                ? new FatalError(
-                        SqlState.IDLE_SESSION_TIMEOUT,
-                        "terminating connection due to idle-session timeout")
-                : new FatalError(
-                        SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
-                        "terminating connection due to idle-in-transaction timeout");
-    }
-
-    /// Whatever goes wrong in a statement concerns its client alone.
-    private Optional<SqlException> tryHandle(MessageType type) {
+    /// Null if the message has failed. Whatever goes wrong in a statement concerns its client
+    /// alone.
+    private MessageHandler.@Nullable Progress tryHandle(MessageType type, boolean onLoop) {
         try {
-            handle(type);
-            return Optional.empty();
+            return onLoop ? handler.handleOnLoop(type) : handler.handleInPool(type);
         } catch (ConnectionEnded | FatalError end) {
             throw end;
         } catch (SqlException error) {
             if (error.state() == SqlState.ADMIN_SHUTDOWN)
                 throw new ConnectionEnded(ConnectionEnded.Reason.TERMINATED);
-            return Optional.of(error);
+            boolean isPreempted =
+                    error.state() == SqlState.QUERY_CANCELED && frontend.isPreempted();
+            failure = isPreempted ? PoolTurns.exhausted("canceling statement") : error;
         } catch (StackOverflowError _) {
-            return Optional.of(
-                    new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded"));
+            failure =
+                    new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
         } catch (OutOfMemoryError _) {
-            return Optional.of(new SqlException(SqlState.OUT_OF_MEMORY, "out of memory"));
+            failure = new SqlException(SqlState.OUT_OF_MEMORY, "out of memory");
         } catch (RuntimeException | AssertionError defect) {
             connection.reportDefect(defect);
-            return Optional.of(
+            failure =
                     new SqlException(SqlState.INTERNAL_ERROR, "internal error")
                             .withHint(
                                     "This is a defect in Capstan. The node's log has the"
-                                            + " details."));
+                                            + " details.");
         }
+        return null;
     }
 
-    private void handle(MessageType type) {
-        switch (type) {
-            case QUERY -> {
-                extended.closeUnnamed();
-                simple.query(in.body());
-            }
-            case PARSE -> extended.parse(in.body());
-            case BIND -> extended.bind(in.body());
-            case DESCRIBE -> extended.describe(in.body(), in.isUnnamedExecuteNext());
-            case EXECUTE -> extended.execute(in.body(), in.isSyncNext());
-            case CLOSE -> extended.close(in.body());
-            case FLUSH -> out.flush();
-            case SYNC -> session.sync();
-            case FUNCTION_CALL -> throw SqlException.unsupported("the fast-path function call");
-            // A client goes on sending the data of a COPY until it reads that the COPY has failed.
-            case COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> {}
-        }
+    void limitWaitForThread() {
+        connection.setDeadline(session.statementTimeoutMillis());
+    }
+
+    /// Fails the message that has waited for a thread.
+    void cancelBeforeStart() {
+        String cause = connection.isCancelled() ? "user request" : "statement timeout";
+        failure =
+                new SqlException(SqlState.QUERY_CANCELED, "canceling statement due to " + cause)
+                        .withDetail("It was waiting for one of the threads of sql.max_threads.");
     }
 
     private void fail(SqlException error) {
+        failure = null;
+        handler.abandon();
         session.fail();
         connection.clearCancellation();
         skipUntilSync = true;
         out.errorResponse("ERROR", error);
         // The Flush that the client may be waiting on will be skipped.
-        out.flush();
+        out.flushSoon();
     }
 
-    private void endCycle() {
+    private void finish(MessageType type) {
+        current = null;
+        in.finishMessage();
+        if (type.endsCycle()) endCycle();
+    }
+
+    void endCycle() {
         skipUntilSync = false;
         TransactionStatus status = session.transactionStatus();
         if (status == TransactionStatus.IDLE) portals.closeAll();
         connection.setTrace(TraceContext.NONE);
         frontend.reportParameters();
         out.readyForQuery(status);
-        out.flush();
+        out.flushSoon();
+    }
+
+    /// Rolls back what is open. Only in the pool.
+    void close() {
+        try {
+            handler.abandon();
+            portals.closeAll();
+        } finally {
+            session.close();
+        }
     }
 }

@@ -39,6 +39,14 @@ enum MessageType {
         };
     }
 
+    /// Whether the body is read outside `COPY`. Other bodies are skipped.
+    boolean needsBody() {
+        return switch (this) {
+            case QUERY, PARSE, BIND, DESCRIBE, EXECUTE, CLOSE -> true;
+            case FLUSH, SYNC, COPY_DATA, COPY_DONE, COPY_FAIL, FUNCTION_CALL, TERMINATE -> false;
+        };
+    }
+
     /// Whether the answer ends with ReadyForQuery, also after an error.
     boolean endsCycle() {
         return this == QUERY || this == SYNC || this == FUNCTION_CALL;

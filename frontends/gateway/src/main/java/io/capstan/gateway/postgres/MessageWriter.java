@@ -18,13 +18,24 @@ final class MessageWriter {
     static final int MAX_ROW_BYTES = 128 << 20;
 
     private final MessageBuffer out;
+    private boolean isFlushDue;
 
     MessageWriter(ClientConnection connection) {
         out = new MessageBuffer(connection);
     }
 
     void flush() {
+        isFlushDue = false;
         out.flush();
+    }
+
+    /// Leaves the flush to the event loop, which does it before the session waits for anything.
+    void flushSoon() {
+        isFlushDue = true;
+    }
+
+    void flushIfDue() {
+        if (isFlushDue) flush();
     }
 
     void negotiateProtocolVersion(int version, List<String> unknownOptions) {

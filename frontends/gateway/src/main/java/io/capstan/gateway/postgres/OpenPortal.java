@@ -1,5 +1,6 @@
 package io.capstan.gateway.postgres;
 
+import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.ResultColumn;
@@ -28,14 +29,20 @@ final class OpenPortal {
     private final FormatCodes formats;
     private final int sizeBytes;
     private State state = State.NEW;
+    private final boolean isUrgent;
     private boolean owesDescription;
+
+    /// Null unless the run was offered.
+    private @Nullable Offer answer;
 
     OpenPortal(
             String name,
             PreparedStatement statement,
             Portal portal,
             FormatCodes formats,
-            int sizeBytes) {
+            int sizeBytes,
+            boolean isUrgent) {
+        this.isUrgent = isUrgent;
         this.name = name;
         this.statement = statement;
         this.portal = portal;
@@ -46,6 +53,40 @@ final class OpenPortal {
     /// The size of the message that created the portal, parameters included.
     int sizeBytes() {
         return sizeBytes;
+    }
+
+    boolean isUrgent() {
+        return isUrgent;
+    }
+
+    /// A run that has begun in the pool may hold files, and its next row may have to wait.
+    boolean closesAtOnce() {
+        return state == State.DONE
+                || answer == Offer.COMPLETED
+                || (state == State.NEW && answer == null);
+    }
+
+    boolean describesAtOnce(boolean executeFollows) {
+        return statement.knowsColumns()
+                || (statement.isShort()
+                        && (!statement.returnsRows() || (executeFollows && state == State.NEW)));
+    }
+
+    /// Returns whether [#execute] may run on the loop, and makes the offer on which that depends.
+    boolean offer(int maxRows, boolean syncFollows, PendingOffer offer) {
+        if (state != State.NEW) return answer == Offer.COMPLETED;
+        if (!statement.isShort()) return false;
+        if (syncFollows && isUnlimited(maxRows)) portal.markLastBeforeSync();
+        offer.make(then ->
+                portal.offer(given -> {
+                    answer = given;
+                    then.accept(given);
+                }));
+        return true;
+    }
+
+    private boolean isUnlimited(int maxRows) {
+        return maxRows <= 0 || !statement.returnsRows();
     }
 
     /// If an Execute follows, the description waits for the first row. Reading that row also shows
@@ -67,9 +108,9 @@ final class OpenPortal {
             int maxRows, boolean syncFollows, SqlSession session, MessageWriter out) {
         checkRunnable(session);
         if (state == State.DONE) return Optional.of(tagFor(0));
-        boolean unlimited = maxRows <= 0 || !statement.returnsRows();
+        boolean unlimited = isUnlimited(maxRows);
         boolean resumed = state == State.SUSPENDED;
-        if (!resumed && unlimited && syncFollows) portal.markLastBeforeSync();
+        if (!resumed && answer == null && unlimited && syncFollows) portal.markLastBeforeSync();
         state = State.FAILED; // Stays if the statement throws.
         long limit = unlimited ? Long.MAX_VALUE : maxRows;
         long sent = sendRows(limit, session.typeContext(), out);

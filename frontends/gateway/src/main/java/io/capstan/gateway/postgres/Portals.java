@@ -71,6 +71,12 @@ final class Portals {
             closeAll();
     }
 
+    /// Whether any of them can be closed on the event loop.
+    boolean closeAtOnce() {
+        for (OpenPortal portal : open.values()) if (!portal.closesAtOnce()) return false;
+        return true;
+    }
+
     void closeAll() {
         open.values().forEach(OpenPortal::close);
         open.clear();

@@ -2,6 +2,8 @@ package io.capstan.gateway.postgres;
 
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.gateway.session.GatewaySession;
+import io.capstan.gateway.session.Priority;
 import io.capstan.gateway.session.User;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -11,72 +13,149 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Serves one PostgreSQL connection from its first byte to its end. However it ends, the open
 /// transaction is rolled back.
-public final class PostgresSession {
+///
+/// Either the event loop or one thread of the pool uses the session's state, never both.
+public final class PostgresSession implements GatewaySession {
     private final ClientConnection connection;
     private final SqlEngine engine;
     private final BackendKey key;
     private final Consumer<BackendKey> cancelRequests;
+    private final Consumer<Optional<SqlException>> onEnd;
     private final MessageReader in;
     private final MessageWriter out;
+    private final Handshake handshake;
+    private final PoolTurns pool;
+    private @Nullable Authentication authentication;
+    private @Nullable MessageLoop messages;
+    private boolean isEnding;
+    private Optional<SqlException> lastWords = Optional.empty();
 
     /// Creates the session with this `key`. If the client has only come to cancel another session's
-    /// statement, `cancelRequests` receives the key that it presents.
+    /// statement, `cancelRequests` receives the key that it presents. `onEnd` receives the error
+    /// that the client was sent last, or none if the client has ended the session.
     public PostgresSession(
             ClientConnection connection,
             SqlEngine engine,
             BackendKey key,
-            Consumer<BackendKey> cancelRequests) {
+            Consumer<BackendKey> cancelRequests,
+            Consumer<Optional<SqlException>> onEnd) {
         this.connection = connection;
         this.engine = engine;
         this.key = key;
         this.cancelRequests = cancelRequests;
+        this.onEnd = onEnd;
         in = new MessageReader(connection);
         out = new MessageWriter(connection);
+        handshake = new Handshake(connection, in, out);
+        pool = new PoolTurns(connection, this::endOnFailure);
     }
 
-    /// Returns when the connection should be closed: with the error that the client was sent last,
-    /// or empty if the client ended it.
-    public Optional<SqlException> run() {
-        Optional<SqlException> error = serve();
-        error.ifPresent(this::sendFatal);
-        return error;
+    @Override
+    public void advance() {
+        if (pool.withdrawIfUnwanted()) endOnFailure(this::giveUpWaiting);
+        if (pool.isBusy()) return;
+        if (!isEnding) endOnFailure(this::proceed);
+        if (!pool.isBusy() && isEnding) end();
     }
 
-    private Optional<SqlException> serve() {
-        try {
-            switch (Handshake.read(connection, in, out)) {
-                case StartupRequest.Cancel cancel -> cancelRequests.accept(cancel.key());
-                case StartupRequest.Connect connect -> runSession(connect);
+    private void proceed() {
+        MessageLoop open = messages;
+        PoolStep step = open == null ? startUp() : open.advance();
+        out.flushIfDue();
+        if (step != null) pool.run(step, open == null ? () -> {} : open::limitWaitForThread);
+    }
+
+    private @Nullable PoolStep startUp() {
+        Authentication begun = authentication;
+        PoolStep step = begun == null ? shakeHands() : continueLogin(begun);
+        if (step == null && connection.isOverdue())
+            throw new ConnectionEnded(ConnectionEnded.Reason.TIMEOUT);
+        return step;
+    }
+
+    private @Nullable PoolStep shakeHands() {
+        return switch (handshake.read()) {
+            case null -> null;
+            case StartupRequest.Cancel cancel -> {
+                cancelRequests.accept(cancel.key());
+                throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
             }
-            return Optional.empty();
-        } catch (SqlException refusal) {
-            return Optional.of(refusal);
-        } catch (FatalError fatal) {
-            return Optional.of(fatal.error());
-        } catch (ConnectionEnded ended) {
-            return explain(ended.reason());
-        }
+            case StartupRequest.Connect connect -> {
+                var login = new Authentication(connect, out);
+                authentication = login;
+                yield new PoolStep(
+                        Priority.AWAITED,
+                        () -> login.start(connection).ifPresent(user -> open(connect, user)));
+            }
+        };
     }
 
-    private void runSession(StartupRequest.Connect connect) {
-        User user = Authentication.run(connection.authenticate(connect.user()), in, out);
-        Frontend frontend = new Frontend(connection, in, out);
+    private @Nullable PoolStep continueLogin(Authentication login) {
+        MessageBody response = in.saslResponse();
+        if (response == null) return null;
+        return new PoolStep(
+                Priority.AWAITED,
+                () -> login.respond(response).ifPresent(user -> open(login.request(), user)));
+    }
+
+    private void open(StartupRequest.Connect connect, User user) {
+        authentication = null;
+        Frontend frontend = new Frontend(connection, in, out, pool::isPreempted);
         var request =
                 new OpenSessionRequest(
                         user.name(), connect.database(), connect.settings(), key.processId());
         // libpq tries the next host of its URL only if the refusal precedes AuthenticationOk.
         SqlSession session = engine.open(request, frontend);
+        messages = new MessageLoop(connection, in, out, frontend, session);
+        out.authenticationOk();
+        frontend.reportParameters();
+        out.backendKeyData(key);
+        messages.endCycle();
+    }
+
+    private void giveUpWaiting() {
+        ConnectionEnded.Reason reason = connection.endReason();
+        if (reason != null) throw new ConnectionEnded(reason);
+        if (messages == null) throw PoolTurns.exhausted("cannot log in");
+        messages.cancelBeforeStart();
+    }
+
+    private void endOnFailure(Runnable step) {
         try {
-            out.authenticationOk();
-            frontend.reportParameters();
-            out.backendKeyData(key);
-            new MessageLoop(connection, in, out, frontend, session).run();
-        } finally {
-            session.close();
+            step.run();
+        } catch (SqlException refusal) {
+            beginEnd(Optional.of(refusal));
+        } catch (FatalError fatal) {
+            beginEnd(Optional.of(fatal.error()));
+        } catch (ConnectionEnded ended) {
+            beginEnd(explain(ended.reason()));
+        } catch (RuntimeException | Error defect) {
+            connection.reportDefect(defect);
+            beginEnd(Optional.empty());
         }
+    }
+
+    private void beginEnd(Optional<SqlException> error) {
+        if (!isEnding) lastWords = error;
+        isEnding = true;
+    }
+
+    private void end() {
+        MessageLoop open = messages;
+        messages = null;
+        if (open != null) {
+            out.flushIfDue();
+            pool.run(new PoolStep(Priority.URGENT, open::close), () -> {});
+            return;
+        }
+        lastWords.ifPresent(error -> out.errorResponse("FATAL", error));
+        out.flush();
+        onEnd.accept(lastWords);
+        connection.close();
     }
 
     private static Optional<SqlException> explain(ConnectionEnded.Reason reason) {
@@ -96,14 +175,5 @@ public final class PostgresSession {
                                             "terminating connection because the node stops")
                                     .withHint("Connect to another node."));
         };
-    }
-
-    private void sendFatal(SqlException error) {
-        try {
-            out.errorResponse("FATAL", error);
-            out.flush();
-        } catch (ConnectionEnded _) {
-            // Nobody is left to tell.
-        }
     }
 }

@@ -17,6 +17,11 @@ final class SimpleQueries {
     private final Portals portals;
     private final MessageWriter out;
 
+    /// What [#offer] has prepared for [#query].
+    private @Nullable PreparedStatement offered;
+
+    private @Nullable Portal offeredPortal;
+
     SimpleQueries(
             ClientConnection connection, SqlSession session, Portals portals, MessageWriter out) {
         this.connection = connection;
@@ -25,10 +30,42 @@ final class SimpleQueries {
         this.out = out;
     }
 
+    /// Offers the query to the engine. False if it is not one short statement.
+    boolean offer(MessageBody body, PendingOffer offer) {
+        offered = session.prepareShort(text(body), null);
+        if (offered == null || !offered.isShort()) return false;
+        Portal portal = bind(offered, true);
+        offeredPortal = portal;
+        offer.make(portal::offer);
+        return true;
+    }
+
+    void abandon() {
+        if (offeredPortal != null) offeredPortal.close();
+        offeredPortal = null;
+        offered = null;
+    }
+
     void query(MessageBody body) {
+        PreparedStatement statement = offered;
+        if (statement == null) {
+            runAll(text(body));
+            return;
+        }
+        Portal portal = offeredPortal;
+        offered = null;
+        offeredPortal = null;
+        run(statement, portal == null ? bind(statement, true) : portal, true);
+    }
+
+    private String text(MessageBody body) {
         String text = body.text();
         body.expectEnd();
         TraceComment.find(text).ifPresent(connection::setTrace);
+        return text;
+    }
+
+    private void runAll(String text) {
         List<ParsedStatement> statements = session.parse(text);
         if (statements.isEmpty()) {
             session.sync();
@@ -36,18 +73,27 @@ final class SimpleQueries {
         }
         for (int i = 0; i < statements.size(); i++) {
             boolean last = i == statements.size() - 1;
-            String tag = run(statements.get(i).prepareOnce(), last);
-            // Clients take the last CommandComplete for success, so the commit must precede it.
-            if (last) session.sync();
-            out.commandComplete(tag);
-            portals.commandCompleted(tag, session.transactionStatus());
+            PreparedStatement statement = statements.get(i).prepareOnce();
+            run(statement, bind(statement, last), last);
         }
     }
 
-    private String run(PreparedStatement statement, boolean last) {
+    private static Portal bind(PreparedStatement statement, boolean last) {
         Portal portal = statement.bind(new Object[0]);
+        if (last) portal.markLastBeforeSync();
+        return portal;
+    }
+
+    private void run(PreparedStatement statement, Portal portal, boolean last) {
+        String tag = sendRows(statement, portal);
+        // Clients take the last CommandComplete for success, so the commit must precede it.
+        if (last) session.sync();
+        out.commandComplete(tag);
+        portals.commandCompleted(tag, session.transactionStatus());
+    }
+
+    private String sendRows(PreparedStatement statement, Portal portal) {
         try {
-            if (last) portal.markLastBeforeSync();
             @Nullable Object[] row = portal.next();
             Optional<List<ResultColumn>> columns = statement.columns();
             if (columns.isPresent()) out.rowDescription(columns.get(), FormatCodes.TEXT);

@@ -5,7 +5,9 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The prepared statements of a connection. The one with the empty name is replaced by the next;
@@ -19,18 +21,25 @@ final class Statements {
 
     private final Map<String, PreparedStatement> named;
     private final Map<String, Integer> lengths = new LinkedHashMap<>();
+    private final Set<String> urgent = new LinkedHashSet<>();
     private @Nullable PreparedStatement unnamed;
 
     Statements(SqlSession session) {
         named = session.preparedStatements();
     }
 
-    /// Adds a statement whose text has this length.
-    void add(String name, PreparedStatement statement, int length) {
-        if (name.isEmpty()) {
-            unnamed = statement;
-            return;
-        }
+    void add(String name, PreparedStatement statement, String text) {
+        if (name.isEmpty()) unnamed = statement;
+        else addNamed(name, statement, name.length() + text.length());
+        if (UrgentStatements.includes(text)) urgent.add(name);
+        else urgent.remove(name);
+    }
+
+    boolean isUrgent(String name) {
+        return urgent.contains(name);
+    }
+
+    private void addNamed(String name, PreparedStatement statement, int length) {
         if (named.containsKey(name))
             throw new SqlException(
                     SqlState.DUPLICATE_PREPARED_STATEMENT, describe(name) + " already exists");
@@ -48,7 +57,10 @@ final class Statements {
     }
 
     private long totalLength() {
-        if (lengths.size() != named.size()) lengths.keySet().retainAll(named.keySet());
+        if (lengths.size() != named.size()) {
+            lengths.keySet().retainAll(named.keySet());
+            urgent.retainAll(named.keySet());
+        }
         long total = 0;
         for (int length : lengths.values()) total += length;
         return total;
@@ -66,6 +78,7 @@ final class Statements {
         if (name.isEmpty()) unnamed = null;
         named.remove(name);
         lengths.remove(name);
+        urgent.remove(name);
     }
 
     static String describe(String name) {

@@ -8,6 +8,8 @@
 /// 3. A message with an invalid body is an error. One with an invalid type or length ends the
 ///    connection, because the start of the next message is then unknown.
 /// 4. Rows are produced no faster than the client reads them.
+/// 5. Messages are handled in their order, and get the same answers on the event loop as in the
+///    pool.
 @NullMarked
 package io.capstan.gateway.postgres;
 

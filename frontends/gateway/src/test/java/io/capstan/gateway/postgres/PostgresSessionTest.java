@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.PreparedStatement;
@@ -13,12 +14,16 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.type.TypeContext;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The rules of the protocol that need no SQL. The server's `ProtocolIT` has those that do.
@@ -34,11 +39,46 @@ class PostgresSessionTest {
                     message('S', ""));
 
     private final List<OpenSessionRequest> requests = new ArrayList<>();
+    private final Deque<Offer> answers = new ArrayDeque<>();
+    private final Deque<Runnable> engineTasks = new ArrayDeque<>();
+    private final List<String> syncs = new ArrayList<>();
+    private RecordedConnection connection = new RecordedConnection(Bytes.EMPTY, 1);
+    private int pieceBytes = 1;
     private int openSessions;
 
     @Test
     void messagesMayArriveInPieces() {
         assertThat(run(HELLO, PIPELINE).answers()).isEqualTo("R K Z 1 2 n I 3 Z");
+    }
+
+    @Test
+    void whatTheEngineCompletesNeedsNoThread() {
+        answers.addAll(List.of(Offer.AGAIN, Offer.AGAIN, Offer.COMPLETED));
+        assertThat(run(HELLO, PIPELINE).answers()).isEqualTo("R K Z 1 2 n I 3 Z");
+        assertThat(syncs).containsExactly("loop");
+        assertThat(connection.poolSteps).as("to open and to close").isEqualTo(2);
+    }
+
+    @Test
+    void aPipelineKeepsItsOrderAcrossLoopAndPool() {
+        pieceBytes = 1_000;
+        answers.addAll(List.of(Offer.AGAIN, Offer.DECLINED, Offer.COMPLETED));
+        assertThat(run(HELLO, PIPELINE, PIPELINE, query("deep"), PIPELINE).answers())
+                .isEqualTo("R K Z 1 2 n I 3 Z 1 2 n I 3 Z 54001 Z 1 2 n I 3 Z");
+        assertThat(syncs).containsExactly("pool", "loop", "pool");
+        assertThat(connection.defects).isEmpty();
+    }
+
+    @Test
+    void statementsThatEndWaitsAreUrgent() {
+        assertThat(
+                        List.of(
+                                " COMMIT;",
+                                "/* a */ -- b\nrollback to s",
+                                "select pg_cancel_backend(1)"))
+                .allMatch(UrgentStatements::includes);
+        assertThat(List.of("select 'commit'", "endless", "/* commit", ""))
+                .noneMatch(UrgentStatements::includes);
     }
 
     @Test
@@ -100,14 +140,21 @@ class PostgresSessionTest {
     }
 
     private RecordedConnection run(Bytes... input) {
-        var connection = new RecordedConnection(join(input));
+        connection = new RecordedConnection(join(input), pieceBytes);
         SqlEngine engine =
                 (request, _) -> {
                     requests.add(request);
                     openSessions++;
                     return new SessionWithoutStatements();
                 };
-        var _ = new PostgresSession(connection, engine, new BackendKey(1, 2), _ -> {}).run();
+        var session =
+                new PostgresSession(connection, engine, new BackendKey(1, 2), _ -> {}, _ -> {});
+        while (!connection.isClosed) {
+            session.advance();
+            // A session must bear calls for which nothing has changed.
+            if (!connection.isClosed) session.advance();
+            if (!engineTasks.isEmpty()) engineTasks.remove().run();
+        }
         return connection;
     }
 
@@ -148,7 +195,21 @@ class PostgresSessionTest {
         }
 
         @Override
-        public void sync() {}
+        public void sync() {
+            assertThat(engineTasks).isEmpty();
+            syncs.add(connection.isOnLoop ? "loop" : "pool");
+        }
+
+        @Override
+        public @Nullable PreparedStatement prepareShort(String text, @Nullable List<Integer> oids) {
+            return answers.isEmpty() ? null : EmptyStatement.INSTANCE;
+        }
+
+        @Override
+        public void offerSync(Consumer<Offer> then) {
+            if (answers.isEmpty()) then.accept(Offer.DECLINED);
+            else engineTasks.add(() -> then.accept(answers.remove()));
+        }
 
         @Override
         public void fail() {}
@@ -175,6 +236,7 @@ class PostgresSessionTest {
 
         @Override
         public void close() {
+            assertThat(connection.isOnLoop).isFalse();
             openSessions--;
         }
     }

@@ -6,21 +6,50 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.gateway.session.LoginStep;
+import io.capstan.gateway.session.PooledWork;
+import io.capstan.gateway.session.Priority;
 import io.capstan.gateway.session.User;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// A client that sends given bytes one at a time and then leaves. It records what the session does.
+/// A client that sends given bytes in pieces and then leaves. It records what the session does.
+/// Work for the pool runs at once.
 final class RecordedConnection implements ClientConnection {
+    private static final PooledWork DONE =
+            new PooledWork() {
+                @Override
+                public boolean isDone() {
+                    return true;
+                }
+
+                @Override
+                public boolean withdraw() {
+                    return false;
+                }
+
+                @Override
+                public boolean isPreempted() {
+                    return false;
+                }
+            };
+
     final List<Throwable> defects = new ArrayList<>();
     final List<TraceContext> traces = new ArrayList<>();
     int creditBytes = 100_000;
+    int poolSteps;
+    boolean isOnLoop = true;
+    boolean isClosed;
     private final ByteBuffer input;
     private final WireWriter output = new WireWriter();
+    private final int pieceBytes;
+    private boolean isPausing;
 
-    RecordedConnection(Bytes input) {
+    RecordedConnection(Bytes input, int pieceBytes) {
+        this.pieceBytes = pieceBytes;
         this.input = input.asBuffer();
     }
 
@@ -56,10 +85,55 @@ final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) {
+    public Bytes read() {
         if (!input.hasRemaining()) throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
-        into[offset] = input.get();
-        return 1;
+        isPausing = !isPausing;
+        if (isPausing) return Bytes.EMPTY;
+        byte[] piece = new byte[Math.min(pieceBytes, input.remaining())];
+        input.get(piece);
+        return Bytes.wrap(piece);
+    }
+
+    @Override
+    public Bytes awaitRead(long timeoutMillis) {
+        throw new AssertionError("only COPY waits for input");
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public boolean isOverdue() {
+        return false;
+    }
+
+    @Override
+    public void wake() {}
+
+    @Override
+    public boolean isPoolFull() {
+        return false;
+    }
+
+    @Override
+    public PooledWork runInPool(Priority priority, Consumer<PooledWork> work) {
+        poolSteps++;
+        isOnLoop = false;
+        work.accept(DONE);
+        isOnLoop = true;
+        return DONE;
+    }
+
+    @Override
+    public ConnectionEnded.@Nullable Reason endReason() {
+        return null;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
     }
 
     @Override
@@ -80,7 +154,7 @@ final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public void setReadDeadline(long timeoutMillis) {}
+    public void setDeadline(long timeoutMillis) {}
 
     @Override
     public boolean isCancelled() {

@@ -13,6 +13,11 @@ public interface PreparedStatement {
     /// Empty for a statement without a result set, which includes `COPY`.
     Optional<List<ResultColumn>> columns();
 
+    /// Whether [#columns] would return without waiting.
+    default boolean knowsColumns() {
+        return false;
+    }
+
     /// Whether there are [#columns]. Unlike those, this is known without asking the cluster whether
     /// the schema has changed.
     default boolean returnsRows() {

@@ -112,6 +112,11 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     @Override
+    public boolean knowsColumns() {
+        return columnsFixed || !returnsRows();
+    }
+
+    @Override
     public boolean returnsRows() {
         return lastPlan().columns().isPresent();
     }

@@ -2,7 +2,9 @@ package io.capstan.server.port.network;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// The event loops of one node, one thread each. The first runs the host's turns. Connections to
 /// clients and peers are spread over the others; if there is only one loop, it serves them too, and
@@ -27,6 +29,11 @@ public final class EventLoops implements AutoCloseable {
     /// The loop that runs the host.
     public EventLoop hostLoop() {
         return hostGroup.next();
+    }
+
+    /// A port whose connections all share the host's loop, however many loops there are.
+    public ListeningSocket listeningSocketOnHostLoop(int backlog, Consumer<SocketChannel> accept) {
+        return new ListeningSocket(transport, hostGroup, backlog, accept);
     }
 
     EventLoopGroup connections() {

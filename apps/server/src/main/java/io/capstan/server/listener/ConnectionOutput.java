@@ -1,0 +1,133 @@
+package io.capstan.server.listener;
+
+import io.capstan.core.Bytes;
+import io.capstan.gateway.session.ConnectionEnded;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The bytes that a session has written and its socket has not taken. Any thread adds them, and the
+/// loop passes them on in pieces, so that a large answer neither stalls it nor is copied at once.
+final class ConnectionOutput {
+    /// A write makes progress whenever this much has been taken.
+    static final int PIECE_BYTES = 40 << 10;
+
+    /// A thread that has written more waits.
+    private static final int MAX_QUEUED_BYTES = 128 << 10;
+
+    /// After so many pieces, the loop serves the host and the other connections.
+    private static final int PIECES_AT_ONCE = 8;
+
+    private final Channel channel;
+    private final Runnable afterDrain;
+
+    // Guarded by this:
+    private final ArrayDeque<Bytes> queue = new ArrayDeque<>(1);
+    private boolean isClosed;
+    private boolean isDrainScheduled;
+    private final AtomicLong queuedBytes = new AtomicLong();
+
+    // Only for the loop:
+    private boolean isDraining;
+    private long sentPieces;
+
+    /// `afterDrain` runs on the loop whenever the socket has been offered what is queued.
+    ConnectionOutput(Channel channel, Runnable afterDrain) {
+        this.channel = channel;
+        this.afterDrain = afterDrain;
+    }
+
+    void write(Bytes bytes) {
+        if (channel.eventLoop().inEventLoop()) {
+            add(bytes);
+            drain();
+        } else {
+            addAndWait(bytes);
+        }
+    }
+
+    private synchronized void add(Bytes bytes) {
+        if (isClosed || bytes.isEmpty()) return;
+        queue.add(bytes);
+        queuedBytes.addAndGet(bytes.length());
+    }
+
+    private synchronized void addAndWait(Bytes bytes) {
+        add(bytes);
+        try {
+            if (!isDrainScheduled) channel.eventLoop().execute(this::drainAsScheduled);
+            isDrainScheduled = true;
+            while (queuedBytes.get() > MAX_QUEUED_BYTES) wait();
+        } catch (InterruptedException | RejectedExecutionException _) {
+            close();
+        }
+        if (isClosed) throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
+    }
+
+    private void drainAsScheduled() {
+        synchronized (this) {
+            isDrainScheduled = false;
+        }
+        drain();
+    }
+
+    /// Only on the loop. Netty reports a change of writability from within a write.
+    void drain() {
+        if (isDraining) return;
+        isDraining = true;
+        try {
+            sendPieces();
+        } finally {
+            isDraining = false;
+        }
+        afterDrain.run();
+    }
+
+    private void sendPieces() {
+        for (int sent = 0; queuedBytes.get() > 0 && channel.isWritable(); sent++) {
+            if (sent == PIECES_AT_ONCE) {
+                // Unlike a task, a timer lets the loop poll its sockets first.
+                var _ = channel.eventLoop().schedule(this::drain, 0, TimeUnit.NANOSECONDS);
+                return;
+            }
+            Bytes piece = takePiece();
+            if (piece == null) return;
+            ByteBuf buffer = channel.alloc().ioBuffer(piece.length()).writeBytes(piece.asBuffer());
+            var _ = channel.writeAndFlush(buffer, channel.voidPromise());
+            sentPieces++;
+        }
+    }
+
+    private synchronized @Nullable Bytes takePiece() {
+        Bytes piece = queue.poll();
+        if (piece == null) return null;
+        if (piece.length() > PIECE_BYTES) {
+            queue.addFirst(piece.slice(PIECE_BYTES, piece.length()));
+            piece = piece.slice(0, PIECE_BYTES);
+        }
+        boolean mayBeAwaited = queuedBytes.get() > MAX_QUEUED_BYTES;
+        queuedBytes.addAndGet(-piece.length());
+        if (mayBeAwaited) notifyAll();
+        return piece;
+    }
+
+    boolean isWritable() {
+        return queuedBytes.get() == 0 && channel.isWritable();
+    }
+
+    /// Grows as long as the client reads.
+    long sentPieces() {
+        return sentPieces;
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        queue.clear();
+        queuedBytes.set(0);
+        notifyAll();
+    }
+}
