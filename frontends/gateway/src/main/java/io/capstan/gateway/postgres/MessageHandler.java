@@ -13,7 +13,10 @@ final class MessageHandler {
         DONE,
         /// The engine is working on an offer. The same message must be handled on the loop again.
         WAITING,
-        NEEDS_THREAD
+        NEEDS_THREAD,
+        /// The engine has begun, and may hold locks or have an outcome to report. So the pool must
+        /// handle the message, even if its client no longer wants that.
+        NEEDS_THREAD_TO_FINISH
     }
 
     private final MessageReader in;
@@ -44,7 +47,8 @@ final class MessageHandler {
         if (offer.exists()) {
             Offer answer = offer.poll();
             if (answer == null) return Progress.WAITING;
-            if (answer != Offer.COMPLETED) return Progress.NEEDS_THREAD;
+            if (answer != Offer.COMPLETED)
+                return offer.hasWaited() ? Progress.NEEDS_THREAD_TO_FINISH : Progress.NEEDS_THREAD;
         }
         handle(type);
         return Progress.DONE;
@@ -95,9 +99,9 @@ final class MessageHandler {
         }
     }
 
-    Priority priority(MessageType type) {
+    Priority priority(MessageType type, boolean hasBegun) {
         if (!in.isBodyLarge() && isUrgent(type)) return Priority.URGENT;
-        return session.mayHoldLocks() ? Priority.AWAITED : Priority.ORDINARY;
+        return hasBegun || session.mayHoldLocks() ? Priority.AWAITED : Priority.ORDINARY;
     }
 
     private boolean isUrgent(MessageType type) {

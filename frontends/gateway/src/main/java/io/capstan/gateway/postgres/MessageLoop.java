@@ -46,14 +46,24 @@ final class MessageLoop {
     /// Handles messages on the loop until one needs the pool. Null if the session waits for its
     /// client or for the engine.
     @Nullable PoolStep advance() {
-        for (MessageType type = currentOrNext(); type != null; type = currentOrNext()) {
+        while (true) {
+            MessageType type = currentOrNext();
+            if (type == null) return null;
             var progress = failure == null ? tryHandle(type, true) : null;
             if (progress == null) return new PoolStep(Priority.URGENT, this::runCycle);
-            if (progress == MessageHandler.Progress.WAITING) return null;
-            if (progress == MessageHandler.Progress.NEEDS_THREAD) return inPool(type);
-            finish(type);
+            switch (progress) {
+                case DONE -> finish(type);
+                case WAITING -> {
+                    return null;
+                }
+                case NEEDS_THREAD -> {
+                    return new PoolStep(() -> handler.priority(type, false), true, this::runCycle);
+                }
+                case NEEDS_THREAD_TO_FINISH -> {
+                    return new PoolStep(() -> priorityToFinish(type), false, this::runCycle);
+                }
+            }
         }
-        return null;
     }
 
     private @Nullable MessageType currentOrNext() {
@@ -67,8 +77,9 @@ final class MessageLoop {
         return current;
     }
 
-    private PoolStep inPool(MessageType type) {
-        return new PoolStep(() -> handler.priority(type), this::runCycle);
+    private Priority priorityToFinish(MessageType type) {
+        boolean onlyFails = connection.isCancelled() || connection.endReason() != null;
+        return onlyFails ? Priority.URGENT : handler.priority(type, true);
     }
 
     private void runCycle() {

@@ -13,6 +13,7 @@ final class PendingOffer {
     private @Nullable Consumer<Consumer<Offer>> step;
     private @Nullable Offer answer;
     private boolean isOffering;
+    private boolean hasWaited;
 
     PendingOffer(ClientConnection connection) {
         this.connection = connection;
@@ -25,6 +26,12 @@ final class PendingOffer {
     void make(Consumer<Consumer<Offer>> offered) {
         step = offered;
         answer = Offer.AGAIN;
+        hasWaited = false;
+    }
+
+    /// Whether the engine has asked the cluster for the last offer.
+    boolean hasWaited() {
+        return hasWaited;
     }
 
     /// The engine's last word, or null while it works.
@@ -43,6 +50,7 @@ final class PendingOffer {
 
     private void receive(Offer given) {
         answer = given;
+        hasWaited |= given == Offer.AGAIN || !isOffering;
         if (!isOffering) connection.wake();
     }
 }

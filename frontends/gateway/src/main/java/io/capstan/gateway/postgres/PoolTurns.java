@@ -39,7 +39,7 @@ final class PoolTurns {
     void run(PoolStep step, Runnable beforeWait) {
         boolean isFull = connection.isPoolFull();
         Priority priority = isFull ? step.priority().get() : Priority.ORDINARY;
-        mayWithdraw = isFull && priority != Priority.URGENT;
+        mayWithdraw = isFull && step.isOptional() && priority != Priority.URGENT;
         if (mayWithdraw) beforeWait.run();
         submitted =
                 connection.runInPool(

@@ -9,6 +9,7 @@ public enum Offer {
     COMPLETED,
     /// An answer of the cluster has arrived. The protocol makes the same offer again.
     AGAIN,
-    /// Nothing has happened that a client could notice. The ordinary call may wait.
+    /// Nothing has happened that a client could notice. The ordinary call may wait. After an
+    /// [#AGAIN], the protocol must make that call.
     DECLINED
 }
