@@ -22,6 +22,10 @@ three-phase   2   10 paxos --ops 300 --workload 3pc
 three-phase   1   10 primary_backup --ops 300 --workload 3pc --policy ack=sync
 three-phase   1    6 raft --ops 300 --workload sql-3pc --reshard
 sql           1  300 raft --ops 400 --workload sql
+staged        1  100 raft --ops 200 --reshard --workload sql-staged
+staged        1   10 raft --ops 200 --reshard --policy partitioning=directory --workload sql-staged
+staged        1    8 paxos --ops 200 --workload sql-staged
+staged        1    8 primary_backup --ops 200 --policy ack=sync --workload sql-staged
 sagas         1  300 raft --ops 80 --workload sagas
 sagas         1   30 raft --ops 80 --workload sagas --reshard
 nodes         4 1000 raft --ops 400 --workload nodes
@@ -104,6 +108,7 @@ crdt          /core/crdt/ /replication/merge/
 pbft          /replication/pbft/ /node/keys/ /core/attest/ /sim/byzantine/
 sagas         frontends/saga/ /client/saga/ /sqlsim/saga/
 transactions  /transaction/
+staged        /Staged /Staging /table/write/
 three-phase   /transaction/coordinator/ /sim/commit/
 sql           /sql/table/ /sql/ddl/ frontends/sqlstore/ frontends/backup/ testing/sqlsim/
 END

@@ -15,6 +15,7 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StoredCatalog;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,16 @@ import org.jspecify.annotations.Nullable;
 final class ClusterTransaction implements KvTransaction {
     private record Lock(String keyspace, List<Bytes> keys, KvTransaction.LockMode mode) {}
 
+    /// A savepoint, and the write that it keeps from before staging.
+    private static final long SAVEPOINT_BYTES = 128;
+
     private final Transaction transaction;
     private final Keyspaces keyspaces;
     private final TransactionTables tables;
     private final TransactionShards shards;
     private final StepWaiter waiter;
     private final ExpectedRowChecks expectations;
+    private final ClusterStaging staging;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final Runnable onWrite;
     private boolean needsNewSavepoint = true;
@@ -61,6 +67,7 @@ final class ClusterTransaction implements KvTransaction {
         shards = new TransactionShards(copies, tables);
         expectations =
                 new ExpectedRowChecks(transaction, isolation, tables, shards, proofs, waiter);
+        staging = new ClusterStaging(transaction, keyspaces, tables, waiter, this::noteWrite);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
@@ -78,6 +85,7 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+        staging.makeRoom(keyspace, keys.size());
         return valuesOf(keys, suspendable(() -> verifyAndRead(keyspace, keys)));
     }
 
@@ -141,11 +149,16 @@ final class ClusterTransaction implements KvTransaction {
 
     private List<@Nullable Bytes> lockKeys(
             String keyspace, List<Bytes> keys, KvTransaction.LockMode mode, WaitPolicy policy) {
+        staging.makeRoom(keyspace, keys.size());
         var clusterMode = mode == KvTransaction.LockMode.SHARED ? SHARED : EXCLUSIVE;
         if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
         LockedRows locked =
                 suspendable(() -> {
-                    if (!hasLocked && !hasWritten && keys.size() == 1 && policy == WaitPolicy.WAIT)
+                    if (!hasLocked
+                            && !hasWritten
+                            && !staging.hasStaged()
+                            && keys.size() == 1
+                            && policy == WaitPolicy.WAIT)
                         expectations.verifyAndTryLock(keyspace, keys.getFirst(), clusterMode);
                     expectations.verify();
                     Table table = tables.get(keyspace);
@@ -165,6 +178,7 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     private ScanPage read(KvScan scan, Function<Table, ScanPage> step) {
+        staging.makeRoom(scan.keyspace(), 1);
         shards.visit(scan.keyspace(), Objects.requireNonNullElse(scan.continuation(), scan.from()));
         return read(scan.keyspace(), step);
     }
@@ -187,8 +201,8 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public void put(String keyspace, Bytes key, Bytes value) {
-        needsNewSavepoint = true;
-        hasWritten = true;
+        staging.makeRoom(keyspace, 1);
+        noteWrite();
         keyspaces.runOnAnyThread(() -> {
             transaction.put(tables.get(keyspace), key, value);
             shards.write(keyspace, key);
@@ -197,12 +211,17 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public void delete(String keyspace, Bytes key) {
-        needsNewSavepoint = true;
-        hasWritten = true;
+        staging.makeRoom(keyspace, 1);
+        noteWrite();
         keyspaces.runOnAnyThread(() -> {
             transaction.delete(tables.get(keyspace), key);
             shards.write(keyspace, key);
         });
+    }
+
+    private void noteWrite() {
+        needsNewSavepoint = true;
+        hasWritten = true;
     }
 
     @Override
@@ -231,8 +250,14 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+    public Optional<KvStaging> staging() {
+        return Optional.of(staging);
+    }
+
+    @Override
     public long heapBytes() {
-        return transaction.heapBytes();
+        return transaction.heapBytes()
+                + (staging.hasStaged() ? SAVEPOINT_BYTES * savepoints.size() : 0);
     }
 
     @Override

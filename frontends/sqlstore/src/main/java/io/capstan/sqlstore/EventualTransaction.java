@@ -9,12 +9,14 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -215,6 +217,11 @@ final class EventualTransaction implements KvTransaction {
     @Override
     public void rollbackTo(int savepoint) {
         if (fallback == null) ordinary.rollbackTo(savepoint);
+    }
+
+    @Override
+    public Optional<KvStaging> staging() {
+        return fallback == null ? ordinary.staging() : Optional.empty();
     }
 
     @Override

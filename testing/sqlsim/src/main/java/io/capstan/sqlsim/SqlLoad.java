@@ -19,6 +19,7 @@ import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
 import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.ListAppend;
+import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Migrations;
 import io.capstan.sqlsim.program.MovingKeys;
 import io.capstan.sqlsim.program.ParentsAndChildren;
@@ -47,6 +48,7 @@ final class SqlLoad implements ClientLoad {
     private static final double BURSTS_WITH_MIGRATION = 0.6;
     private static final double BURSTS_WITH_AUDIT = 0.15;
     private static final double BURSTS_ON_TENANTS = 0.4;
+    private static final double BURSTS_ON_MANY_ROWS = 0.3;
 
     /// The other changes of shards are those of any table.
     private static final double CHANGES_OF_PARTITIONS = 0.7;
@@ -95,6 +97,7 @@ final class SqlLoad implements ClientLoad {
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
         tenants.ifPresent(programs::add);
+        if (run.stages()) programs.add(new ManyRows());
         restores = new Restores(run, changesPolicies, hasDirectories);
         splits =
                 new Splits(
@@ -195,10 +198,7 @@ final class SqlLoad implements ClientLoad {
 
     @Override
     public void burst() {
-        Program program =
-                tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
-                        ? tenants.get()
-                        : random.pick(programs);
+        Program program = nextProgram();
         for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(false, program::run, () -> {});
         if (!isMigrating
                 && !program.migratedTables().isEmpty()
@@ -212,9 +212,21 @@ final class SqlLoad implements ClientLoad {
         if (random.chance(BURSTS_WITH_AUDIT)) rereadHotKeys();
     }
 
+    private Program nextProgram() {
+        return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
+                ? tenants.get()
+                : anyProgram();
+    }
+
+    private Program anyProgram() {
+        return run.stages() && random.chance(BURSTS_ON_MANY_ROWS)
+                ? programs.getLast()
+                : random.pick(programs);
+    }
+
     @Override
     public void rereadHotKeys() {
-        Program program = random.pick(programs);
+        Program program = anyProgram();
         boolean isLinearizable = random.chance(0.3);
         startSession(
                 true,

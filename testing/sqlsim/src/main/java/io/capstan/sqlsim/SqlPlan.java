@@ -19,6 +19,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
@@ -35,11 +36,17 @@ import java.util.stream.Stream;
 /// @param reshards whether the run splits and merges shards; the clients then split them too
 /// @param hasDirectories whether it also has a directory table, whose partitions move
 /// @param threePhase whether most sessions commit in three phases
+/// @param stages whether most sessions stage even a few writes
 public record SqlPlan(
-        Optional<Isolation> isolation, boolean reshards, boolean hasDirectories, boolean threePhase)
+        Optional<Isolation> isolation,
+        boolean reshards,
+        boolean hasDirectories,
+        boolean threePhase,
+        boolean stages)
         implements ExternalWorkload {
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
+    private static final String STAGED_NAME = "sql-staged";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`,
     /// `nodes-healing`, `feeds` and `regions`.
@@ -56,7 +63,9 @@ public record SqlPlan(
         if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
         if (workload.equals(OverloadPlan.NAME)) return overrides.withWorkload(new OverloadPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
-        if (!workload.equals(NAME) && !workload.equals(THREE_PHASE_NAME))
+        if (!workload.equals(NAME)
+                && !workload.equals(THREE_PHASE_NAME)
+                && !workload.equals(STAGED_NAME))
             return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(
@@ -65,7 +74,8 @@ public record SqlPlan(
                                 : Optional.of(TransactionPlan.parseIsolation(level)),
                         overrides.reshard(),
                         overrides.hasDirectories(),
-                        workload.equals(THREE_PHASE_NAME)));
+                        workload.equals(THREE_PHASE_NAME),
+                        workload.equals(STAGED_NAME)));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -92,6 +102,7 @@ public record SqlPlan(
     public List<CoverageMark> marks() {
         List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));
+        if (stages) marks.addAll(List.of(ManyRows.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
         return marks;
     }
@@ -110,14 +121,14 @@ public record SqlPlan(
                         : random.pick(List.of(Isolation.values()).reversed());
         return new SqlLoad(
                 run,
-                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase),
+                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages),
                 hasDirectories);
     }
 
     @Override
     public String toString() {
         return "--workload "
-                + (threePhase ? THREE_PHASE_NAME : NAME)
+                + (threePhase ? THREE_PHASE_NAME : stages ? STAGED_NAME : NAME)
                 + isolation.map(level -> " --isolation " + level.label()).orElse("");
     }
 }

@@ -177,6 +177,7 @@ final class RequestRules {
 
     private void read(TableEntry table, TransactionQuery.Read read) {
         read.lock().ifPresent(lock -> requireOwn(lock.attempt()));
+        read.staged().ifPresent(staged -> requireOwn(staged.attempt()));
         if (read.lock().filter(lock -> lock.mode() == LockMode.EXCLUSIVE).isPresent()) {
             if (read.target() instanceof RowsToRead.Keys keys)
                 keys.keys().forEach(key -> require(WRITE, table, key));
@@ -207,6 +208,7 @@ final class RequestRules {
             }
             case Command.Merge _,
                     TransactionCommand.Prepare _,
+                    TransactionCommand.Stage _,
                     TransactionCommand.Commit _,
                     TransactionCommand.Finish _,
                     TransactionCommand.Complete _,

@@ -5,8 +5,10 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.Staging;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// Asks a node to coordinate the commit of a transaction. It may be sent again through any node.
 ///
@@ -15,6 +17,9 @@ import java.util.Locale;
 ///
 /// The commit timestamp will be after `after`. With `commitWait` the answer waits until that
 /// timestamp has passed on every clock.
+///
+/// With `staging` it is a step of a transaction that is too large to be prepared. Then it commits
+/// and aborts nothing, and `preparedShards` are those that have staged parts.
 public record CommitRequest(
         Attempt attempt,
         int part,
@@ -23,7 +28,8 @@ public record CommitRequest(
         List<ShardId> preparedShards,
         HybridTime after,
         boolean commitWait,
-        CommitProtocol protocol)
+        CommitProtocol protocol,
+        Optional<Staging> staging)
         implements Operation {
     /// The reads and writes in one table.
     public record TablePart(TableId table, ReadWriteSet rows) {}
@@ -31,6 +37,27 @@ public record CommitRequest(
     public CommitRequest {
         tables = List.copyOf(tables);
         preparedShards = List.copyOf(preparedShards);
+    }
+
+    public CommitRequest(
+            Attempt attempt,
+            int part,
+            boolean isLastPart,
+            List<TablePart> tables,
+            List<ShardId> preparedShards,
+            HybridTime after,
+            boolean commitWait,
+            CommitProtocol protocol) {
+        this(
+                attempt,
+                part,
+                isLastPart,
+                tables,
+                preparedShards,
+                after,
+                commitWait,
+                protocol,
+                Optional.empty());
     }
 
     /// A two-phase commit.
@@ -69,7 +96,7 @@ public record CommitRequest(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "CommitRequest[attempt=%s, part=%d, isLastPart=%s, tables=%s, preparedShards=%s, after=%s, commitWait=%s%s]",
+                "CommitRequest[attempt=%s, part=%d, isLastPart=%s, tables=%s, preparedShards=%s, after=%s, commitWait=%s%s%s]",
                 attempt,
                 part,
                 isLastPart,
@@ -77,6 +104,7 @@ public record CommitRequest(
                 preparedShards,
                 after,
                 commitWait,
-                protocol == CommitProtocol.TWO_PHASE ? "" : ", " + protocol);
+                protocol == CommitProtocol.TWO_PHASE ? "" : ", " + protocol,
+                staging.map(step -> ", " + step).orElse(""));
     }
 }

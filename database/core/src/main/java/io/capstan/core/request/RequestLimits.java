@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +91,22 @@ public final class RequestLimits {
     private static Optional<Outcome.Refused> commit(CommitRequest commit) {
         List<ReadWriteSet> sets = new ArrayList<>();
         for (CommitRequest.TablePart each : commit.tables()) sets.add(each.rows());
-        return part(sets);
+        return commit.staging().filter(staging -> !isWellFormed(staging, commit)).isPresent()
+                ? refused(ErrorCode.MALFORMED, "the step of staging does not fit its rows")
+                : part(sets);
+    }
+
+    private static boolean isWellFormed(Staging staging, CommitRequest commit) {
+        return switch (staging) {
+            case Staging.Add add ->
+                    commit.tables().size() == 1
+                            && commit.tables().getFirst().rows().writes().size()
+                                    == add.numbers().size();
+            case Staging.Seal seal ->
+                    commit.tables().isEmpty()
+                            && seal.rowsPerStep() > 0
+                            && seal.undone().size() <= Staging.MAX_UNDONE_RANGES;
+        };
     }
 
     private static Optional<Outcome.Refused> part(List<ReadWriteSet> sets) {

@@ -5,6 +5,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitBallot;
+import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionId;
 import java.util.List;
 import java.util.Locale;
@@ -92,6 +93,12 @@ public sealed interface TransactionCommand extends Command {
                     voteRequest.map(vote -> ", " + vote).orElse(""));
         }
     }
+
+    /// Checks the reads and adds the rows to the attempt's staged part, or seals that part. It is
+    /// ended by [Finish] like a prepared one.
+    record Stage(
+            RequestTag tag, Attempt attempt, ShardId decider, ReadWriteSet rows, Staging staging)
+            implements TransactionCommand {}
 
     /// Decides the attempt: checks the deciding shard's own reads and, if they are current, writes
     /// its rows. The entry's timestamp is the commit timestamp. All of `participants` have

@@ -4,6 +4,7 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.transaction.StagedRead;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,8 +12,29 @@ import java.util.Optional;
 /// shard.
 public sealed interface TransactionQuery extends Query {
     /// Reads as of a time. If it names no shard, a coordinator divides it among the table's shards.
-    record Read(RowsToRead target, ReadTime time, Optional<LockRequest> lock)
-            implements TransactionQuery {}
+    record Read(
+            RowsToRead target,
+            ReadTime time,
+            Optional<LockRequest> lock,
+            Optional<StagedRead> staged)
+            implements TransactionQuery {
+        public Read(RowsToRead target, ReadTime time, Optional<LockRequest> lock) {
+            this(target, time, lock, Optional.empty());
+        }
+
+        /// Leaves out what is missing, as in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return "Read[target="
+                    + target
+                    + ", time="
+                    + time
+                    + ", lock="
+                    + lock
+                    + staged.map(own -> ", " + own).orElse("")
+                    + "]";
+        }
+    }
 
     /// Extends the lease of a transaction's locks. `waitsFor` serves deadlock detection. While
     /// `preparesParts` is set at the deciding shard, nobody takes the transaction for abandoned.

@@ -12,6 +12,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
 import java.util.List;
+import java.util.Optional;
 
 /// Encodes the request to commit a transaction.
 public enum CommitRequestCodec implements Codec<CommitRequest> {
@@ -22,10 +23,11 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                     (part, out) -> ROWS.write(part.rows(), out.i64(part.table().value())),
                     in -> new CommitRequest.TablePart(new TableId(in.i64()), ROWS.read(in)));
 
-    /// The bits of the last byte. Before cluster version 10 it has only the first.
+    /// The bits of its options. Before cluster version 10 it has only the first.
     private static final int COMMIT_WAIT = 1;
 
     private static final int THREE_PHASE = 2;
+    private static final int STAGING = 4;
 
     @Override
     public void write(CommitRequest value, WireWriter out) {
@@ -37,7 +39,9 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         TIME.write(value.after(), out);
         out.u8(
                 (value.commitWait() ? COMMIT_WAIT : 0)
-                        | (value.protocol() == CommitProtocol.THREE_PHASE ? THREE_PHASE : 0));
+                        | (value.protocol() == CommitProtocol.THREE_PHASE ? THREE_PHASE : 0)
+                        | (value.staging().isPresent() ? STAGING : 0));
+        value.staging().ifPresent(staging -> StagingCodecs.STAGING.write(staging, out));
     }
 
     @Override
@@ -49,7 +53,7 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         List<ShardId> preparedShards = ListCodec.read(in, SHARD);
         HybridTime after = TIME.read(in);
         int options = in.u8();
-        if (options > (COMMIT_WAIT | THREE_PHASE))
+        if (options > (COMMIT_WAIT | THREE_PHASE | STAGING))
             throw new MalformedDataException("unknown options of a commit: " + options);
         return new CommitRequest(
                 attempt,
@@ -61,6 +65,9 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                 (options & COMMIT_WAIT) != 0,
                 (options & THREE_PHASE) != 0
                         ? CommitProtocol.THREE_PHASE
-                        : CommitProtocol.TWO_PHASE);
+                        : CommitProtocol.TWO_PHASE,
+                (options & STAGING) != 0
+                        ? Optional.of(StagingCodecs.STAGING.read(in))
+                        : Optional.empty());
     }
 }

@@ -33,6 +33,8 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     /// A request for a vote, followed by the `Prepare` that carries it.
     private static final int PREPARE_AND_VOTE = 10;
 
+    private static final int STAGE = 11;
+
     private static final Codec<Optional<Bytes>> FAILED_KEY = optional(BytesCodec.INSTANCE);
 
     @Override
@@ -55,6 +57,13 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ROWS.write(commit.rows(), out);
                 ListCodec.write(commit.participants(), SHARD, out);
                 TIME.write(commit.after(), out);
+            }
+            case TransactionCommand.Stage stage -> {
+                RequestTagCodec.INSTANCE.write(stage.tag(), out.u8(STAGE));
+                ATTEMPT.write(stage.attempt(), out);
+                SHARD.write(stage.decider(), out);
+                ROWS.write(stage.rows(), out);
+                StagingCodecs.STAGING.write(stage.staging(), out);
             }
             case TransactionCommand.Abort abort -> {
                 out.u8(ABORT);
@@ -128,6 +137,13 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                             ListCodec.read(in, SHARD),
                             TIME.read(in),
                             kind == COMMIT ? Optional.empty() : readBatch(in));
+            case STAGE ->
+                    new TransactionCommand.Stage(
+                            RequestTagCodec.INSTANCE.read(in),
+                            ATTEMPT.read(in),
+                            SHARD.read(in),
+                            ROWS.read(in),
+                            StagingCodecs.STAGING.read(in));
             case ABORT ->
                     new TransactionCommand.Abort(
                             RequestTagCodec.INSTANCE.read(in), ATTEMPT.read(in), ABORTED.read(in));

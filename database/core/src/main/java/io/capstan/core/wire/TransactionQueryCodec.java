@@ -23,6 +23,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int FIND_OUTCOME = 4;
     private static final int LIST_ACTIVITY = 5;
     private static final int LIST_ACTIVITY_AND_VOTES = 6;
+    private static final int READ_STAGED = 9;
 
     private static final Codec<LockMode> MODE = oneOf(List.of(LockMode.SHARED, LockMode.EXCLUSIVE));
     private static final Codec<WaitPolicy> POLICY =
@@ -65,10 +66,11 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     public void write(TransactionQuery value, WireWriter out) {
         switch (value) {
             case TransactionQuery.Read read -> {
-                out.u8(READ);
+                out.u8(read.staged().isEmpty() ? READ : READ_STAGED);
                 RowsToReadCodec.INSTANCE.write(read.target(), out);
                 READ_TIME.write(read.time(), out);
                 OPTIONAL_LOCK.write(read.lock(), out);
+                read.staged().ifPresent(staged -> StagingCodecs.READ.write(staged, out));
             }
             case TransactionQuery.RenewLocks renew -> {
                 out.u8(RENEW_LOCKS);
@@ -93,11 +95,14 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     public TransactionQuery read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case READ ->
+            case READ, READ_STAGED ->
                     new TransactionQuery.Read(
                             RowsToReadCodec.INSTANCE.read(in),
                             READ_TIME.read(in),
-                            OPTIONAL_LOCK.read(in));
+                            OPTIONAL_LOCK.read(in),
+                            kind == READ
+                                    ? Optional.empty()
+                                    : Optional.of(StagingCodecs.READ.read(in)));
             case RENEW_LOCKS ->
                     new TransactionQuery.RenewLocks(
                             ATTEMPT.read(in), ListCodec.read(in, ATTEMPT), in.bool());

@@ -54,7 +54,7 @@ final class ResolvedTime {
             for (PreparedPart part : prepared.of(attempt))
                 if (!part.preparedAt().isAfter(resolved) && writes(part, keys))
                     resolved = part.preparedAt().previous();
-        return resolved;
+        return slot.store.transactions().staged().lookups().resolved(keys, resolved);
     }
 
     private static boolean writes(PreparedPart part, KeyRange keys) {

@@ -8,6 +8,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.log.Entry;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvBatch;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -204,8 +205,8 @@ final class FolderDraft {
         switch (entry.kind()) {
             case NOOP -> state.skip(entry.index(), entry.term(), entry.stamp());
             case COMMAND ->
-                    state.apply(
-                            entry.index(),
+                    apply(
+                            state,
                             entry.term(),
                             entry.stamp(),
                             CommandCodec.INSTANCE.decode(entry.body()));
@@ -217,6 +218,12 @@ final class FolderDraft {
                             entry.index(), entry.term(), entry.stamp(), body.descriptor());
             }
         }
+    }
+
+    /// Applies the command as the next entry.
+    void apply(ShardStore state, long term, HybridTime stamp, Command command) {
+        if (state.mustWriteBefore(command)) write(state);
+        state.apply(state.appliedIndex() + 1, term, stamp, command);
     }
 
     private void change(

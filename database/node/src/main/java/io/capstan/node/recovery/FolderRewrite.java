@@ -112,11 +112,12 @@ final class FolderRewrite {
         for (Attempt attempt : List.copyOf(prepared.attempts())) {
             Optional<HybridTime> time = Optional.ofNullable(plan.commits.get(attempt));
             if (time.isEmpty() && !isCut) continue;
-            for (int left = prepared.of(attempt).size(); left > 0; left--) {
+            // The rows of a committed staged part can be moved later.
+            while (isCut ? prepared.contains(attempt) : prepared.blocks(attempt)) {
                 HybridTime stamp =
                         HybridTime.max(state.appliedStamp(), time.orElse(HybridTime.ZERO)).next();
-                state.apply(
-                        state.appliedIndex() + 1,
+                draft.apply(
+                        state,
                         state.appliedTerm(),
                         stamp,
                         new TransactionCommand.Finish(tag(stamp), attempt, time));

@@ -281,12 +281,14 @@ public final class ReplicaSlot<M extends Message> {
         return done;
     }
 
-    /// A step of a split or merge waits until all before it is written.
+    /// A step of a split, a merge or a staged part waits until all before it is written.
     private @Nullable Step nextStep() {
         boolean changesShard = steps.peek() instanceof Step.ChangeShard;
         boolean waits =
                 store.splitsAndMerges().mustWriteBefore(changesShard)
-                        || (changesShard && replacingState);
+                        || (changesShard && replacingState)
+                        || store.mustWriteBefore(
+                                steps.peek() instanceof Step.Apply next ? next.command() : null);
         return waits ? null : steps.poll();
     }
 

@@ -120,12 +120,15 @@ final class TransactionDrain {
     }
 
     private static boolean isPrepare(Request request) {
-        return request.operation() instanceof TransactionCommand.Prepare;
+        return request.operation() instanceof TransactionCommand.Prepare
+                || request.operation() instanceof TransactionCommand.Stage;
     }
 
     private static Optional<Attempt> attemptOf(Operation operation) {
         if (operation instanceof TransactionCommand.Prepare prepare)
             return Optional.of(prepare.attempt());
+        if (operation instanceof TransactionCommand.Stage stage)
+            return Optional.of(stage.attempt());
         return operation instanceof TransactionQuery.Read read
                 ? read.lock().map(LockRequest::attempt)
                 : Optional.empty();

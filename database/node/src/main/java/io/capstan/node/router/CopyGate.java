@@ -84,6 +84,7 @@ public record CopyGate(Catalog catalog) {
     public static boolean usesRows(Operation operation) {
         return operation instanceof Query.Get
                 || operation instanceof Query.Scan
+                || operation instanceof TransactionCommand.Stage
                 || (operation instanceof TransactionQuery.Read read
                         && !read.target().equals(NO_ROWS))
                 || operation instanceof TransactionCommand.Commit

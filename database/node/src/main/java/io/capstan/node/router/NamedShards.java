@@ -28,6 +28,7 @@ final class NamedShards {
     static boolean followsMerges(Operation operation) {
         return switch (operation) {
             case TransactionCommand.Prepare _,
+                    TransactionCommand.Stage _,
                     TransactionCommand.Commit _,
                     TransactionQuery.Read _ ->
                     false;

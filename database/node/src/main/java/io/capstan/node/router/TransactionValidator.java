@@ -6,8 +6,10 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
@@ -20,6 +22,10 @@ public final class TransactionValidator {
         Optional<Outcome.Refused> tooEarly =
                 catalog.versionRefusal(Feature.TRANSACTIONS, "a transaction");
         if (tooEarly.isPresent()) return tooEarly;
+        if (stages(request.operation())) {
+            tooEarly = catalog.versionRefusal(Feature.STAGED_WRITES, "a staged transaction");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         if (!(request.operation() instanceof CommitRequest commit))
             return tableRefusal(request.table(), catalog);
         if (commit.protocol() == CommitProtocol.THREE_PHASE) {
@@ -31,6 +37,11 @@ public final class TransactionValidator {
             if (refusal.isPresent()) return refusal;
         }
         return Optional.empty();
+    }
+
+    private static boolean stages(Operation operation) {
+        return (operation instanceof CommitRequest commit && commit.staging().isPresent())
+                || (operation instanceof TransactionQuery.Read read && read.staged().isPresent());
     }
 
     private static Optional<Outcome.Refused> tableRefusal(TableId id, Catalog catalog) {

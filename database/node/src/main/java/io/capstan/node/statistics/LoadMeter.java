@@ -57,6 +57,7 @@ final class LoadMeter {
                 || operation instanceof Command.ConditionalWrite
                 || operation instanceof Command.EvaluatedWrite
                 || operation instanceof TransactionCommand.Prepare
+                || operation instanceof TransactionCommand.Stage
                 || operation instanceof TransactionCommand.Commit;
     }
 

@@ -21,7 +21,7 @@ public final class Leader implements Role {
     /// The latest time that a command or read has named; further entries get later timestamps.
     public HybridTime latestNamedTime = HybridTime.ZERO;
 
-    /// The index of the last `Prepare` of its term; 0 for none.
+    /// The index of the last `Prepare` or `Stage` of its term; 0 for none.
     public long lastPrepareIndex;
 
     /// When the last request or entry arrived; for quiescence.

@@ -87,7 +87,8 @@ public final class LogReplication {
                             leader.latestNamedTime,
                             HybridTime.ofMillis(state.now.wall().latestMillis()));
         append(leader, Entry.Kind.COMMAND, writer.bytes(), command);
-        if (command instanceof TransactionCommand.Prepare)
+        if (command instanceof TransactionCommand.Prepare
+                || command instanceof TransactionCommand.Stage)
             leader.lastPrepareIndex = state.log.lastIndex();
     }
 

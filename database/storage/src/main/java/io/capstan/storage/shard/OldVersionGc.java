@@ -6,6 +6,7 @@ import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Removes versions that no read at or after a horizon can see: for each row, everything older than
 /// the newest version at or before the horizon, and that version too if it is a deletion. The
@@ -21,6 +22,7 @@ final class OldVersionGc implements ShardGc {
     private final KvStore store;
     private final VersionSpan span;
     private final HybridTime logTime;
+    private final Supplier<HybridTime> latestHorizon;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
     private Bytes from;
@@ -30,8 +32,13 @@ final class OldVersionGc implements ShardGc {
     /// A tombstone to remove; it must be removed only after everything that it hides.
     private Bytes deletion = Bytes.EMPTY;
 
-    /// `span`: the shard's versions in the store.
-    OldVersionGc(KvStore store, VersionSpan span, HybridTime logTime) {
+    /// `span`: the shard's versions in the store. `latestHorizon` limits that of each step.
+    OldVersionGc(
+            KvStore store,
+            VersionSpan span,
+            HybridTime logTime,
+            Supplier<HybridTime> latestHorizon) {
+        this.latestHorizon = latestHorizon;
         this.logTime = logTime;
         this.store = store;
         this.span = span;
@@ -49,7 +56,8 @@ final class OldVersionGc implements ShardGc {
     }
 
     @Override
-    public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
+    public boolean runStep(HybridTime wanted, int limit, KvBatch batch) {
+        HybridTime horizon = HybridTime.min(wanted, latestHorizon.get());
         try (KvStore.Cursor cursor = span.scan(store.latest(), from)) {
             for (int looked = 0; looked < limit; looked++) {
                 if (!cursor.next()) {

@@ -29,14 +29,16 @@ import java.util.TreeSet;
 public final class PreparedParts {
     private final RecordSection section;
     private final Partitioning partitioning;
+    private final StagedParts staged;
     private final TreeMap<Attempt, TreeMap<Integer, PreparedPart>> byAttempt = new TreeMap<>();
     private final TreeMap<Bytes, PreparedPart> writers = new TreeMap<>();
     private final Map<Bytes, List<Attempt>> keyReaders = new LinkedHashMap<>();
     private final List<PreparedPart> pageReaders = new ArrayList<>();
     private long bytes;
 
-    PreparedParts(RecordSection section, Partitioning partitioning) {
+    PreparedParts(RecordSection section, Partitioning partitioning, StagedParts staged) {
         this.section = section;
+        this.staged = staged;
         this.partitioning = partitioning;
     }
 
@@ -50,6 +52,11 @@ public final class PreparedParts {
 
     public boolean contains(Attempt attempt) {
         return byAttempt.containsKey(attempt);
+    }
+
+    /// Whether the attempt keeps others waiting. A staged part does not once it has committed.
+    public boolean blocks(Attempt attempt) {
+        return contains(attempt) && staged.of(attempt).filter(StagedPart::isCommitted).isEmpty();
     }
 
     /// The attempts with prepared parts, the oldest first.
@@ -74,14 +81,16 @@ public final class PreparedParts {
             if (part != null && !part.preparedAt().isAfter(time))
                 return Optional.of(part.attempt());
         }
-        return Optional.empty();
+        return staged.isEmpty() ? Optional.empty() : staged.lookups().sealedWriterOf(keys, time);
     }
 
     /// The same for the keys in [from, until); an empty `until` means no bound.
     public Optional<Attempt> writerIn(Bytes from, Bytes until, HybridTime time) {
         for (PreparedPart part : writersIn(from, until).values())
             if (!part.preparedAt().isAfter(time)) return Optional.of(part.attempt());
-        return Optional.empty();
+        return staged.isEmpty()
+                ? Optional.empty()
+                : staged.lookups().sealedWriterIn(from, until, time);
     }
 
     private SortedMap<Bytes, PreparedPart> writersIn(Bytes from, Bytes until) {

@@ -65,6 +65,11 @@ final class RecentChanges {
         return (long) OVERHEAD_BYTES + place.routingKey().length() + version.length();
     }
 
+    /// There are versions of this time that were not added.
+    void lacks(HybridTime time) {
+        since = HybridTime.max(since, time);
+    }
+
     boolean hasAllAfter(HybridTime time) {
         return !since.isAfter(time);
     }

@@ -52,6 +52,16 @@ final class RecordSection {
         unwritten.add(new KvBatch.Change.Put(prefix.concat(key), record));
     }
 
+    /// `key` begins with the section.
+    void putWhole(Bytes key, Bytes record) {
+        unwritten.add(new KvBatch.Change.Put(key, record));
+    }
+
+    void deleteWithPrefix(Bytes keyPrefix) {
+        Bytes from = prefix.concat(keyPrefix);
+        unwritten.add(new KvBatch.Change.DeleteRange(from, from.prefixEnd()));
+    }
+
     void delete(Bytes key) {
         unwritten.add(new KvBatch.Change.Delete(prefix.concat(key)));
     }

@@ -40,6 +40,13 @@ public final class ShardChanges {
         if (recent != null) recent.add(routingKey, time, version);
     }
 
+    /// The store has versions of this time that are too many to be reported. Readers that lack them
+    /// go to the store.
+    void writtenUnreported(HybridTime time) {
+        lastWrite = HybridTime.max(lastWrite, time);
+        if (recent != null) recent.lacks(time);
+    }
+
     /// From now on the latest changes stay in memory, up to so many bytes.
     public void keepRecent(long maxBytes) {
         if (recent == null) recent = new RecentChanges(lastWrite);

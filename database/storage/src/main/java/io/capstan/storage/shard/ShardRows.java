@@ -20,6 +20,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// The rows of one state of a shard, within fixed bounds. Their form depends on the protocol. In
@@ -38,6 +39,7 @@ public final class ShardRows {
     private final MergedRows merged;
     private final ShardChanges feeds;
     private StateLayout layout;
+    private List<StagedVersions.Commit> stagedCommits = List.of();
     private boolean mergesConcurrentWrites;
 
     /// The last recorded horizon, which may still wait for its batch.
@@ -51,14 +53,14 @@ public final class ShardRows {
         this.layout = layout;
         partitioning = descriptor.partitioning();
         span = new VersionSpan(layout.versions(), descriptor.range());
-        changes = new UnflushedVersions(span, partitioning, cache.newPartition());
+        changes = new UnflushedVersions(span, partitioning, cache);
         feeds =
                 new ShardChanges(
                         new StoredChanges(
-                                store,
+                                this::latest,
                                 span,
                                 partitioning,
-                                time -> changes.viewOver(store.latest(), time)));
+                                time -> changes.viewOver(latest(), time)));
         merged =
                 new MergedRows(
                         store,
@@ -71,6 +73,40 @@ public final class ShardRows {
 
     private Bytes section(byte kind) {
         return layout.section(kind);
+    }
+
+    /// The store as it is, for records. Versions are read through [#versionsIn].
+    KvStore.View stored() {
+        return store.latest();
+    }
+
+    private KvStore.View latest() {
+        return versionsIn(store.latest());
+    }
+
+    /// The versions in this present view of the store, with those that are still staged.
+    KvStore.View versionsIn(KvStore.View view) {
+        KvStore.View all = view;
+        for (StagedVersions.Commit commit : stagedCommits) all = new StagedVersions(all, commit);
+        return all;
+    }
+
+    void showStagedRows(List<StagedVersions.Commit> commits) {
+        stagedCommits = commits;
+    }
+
+    /// Any number of rows have got versions at this time, of which no cache has heard.
+    void stagedRowsCommitted(HybridTime time) {
+        changes.forgetStoredRows();
+        feeds.writtenUnreported(time);
+    }
+
+    /// A later deletion must stay while it hides a staged row.
+    private HybridTime latestRemovable() {
+        HybridTime latest = HybridTime.MAX;
+        for (StagedVersions.Commit commit : stagedCommits)
+            latest = HybridTime.min(latest, commit.time().previous());
+        return latest;
     }
 
     StateLayout layout() {
@@ -129,18 +165,18 @@ public final class ShardRows {
     RowView newest(HybridTime applied) {
         return mergesConcurrentWrites
                 ? mergedAt(applied)
-                : changes.viewOver(store.latest(), HybridTime.MAX);
+                : changes.viewOver(latest(), HybridTime.MAX);
     }
 
     /// The rows as of a time. Everything applied must already be in the store.
     RowView at(HybridTime asOf) {
         Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
-        return mergesConcurrentWrites ? mergedAt(asOf) : changes.viewOver(store.latest(), asOf);
+        return mergesConcurrentWrites ? mergedAt(asOf) : changes.viewOver(latest(), asOf);
     }
 
     /// Like [#at], for transactions; [HybridTime#MAX] reads the newest rows, also within a batch.
     TransactionReader readerAt(HybridTime asOf) {
-        return new TransactionReader(changes.snapshotOver(store.latest(), asOf), partitioning);
+        return new TransactionReader(changes.snapshotOver(latest(), asOf), partitioning);
     }
 
     /// The changes of the rows, for feeds. Everything applied must be in the store when they read.
@@ -172,7 +208,7 @@ public final class ShardRows {
     public ShardGc garbageCollector(VectorClock everywhere, Duration tableTtl) {
         return mergesConcurrentWrites
                 ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
-                : new OldVersionGc(store, span, writtenStamp);
+                : new OldVersionGc(store, span, writtenStamp, this::latestRemovable);
     }
 
     /// A time from which on the state has all versions; empty if none was recorded.
@@ -204,7 +240,7 @@ public final class ShardRows {
     /// The store now contains the changes.
     void written() {
         changes.reportTo(feeds);
-        changes.clear(store.latest());
+        changes.clear(latest());
         merged.clear();
     }
 

@@ -30,6 +30,7 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The applied state of one replica. Commands are applied in memory and are visible at once. Once
 /// per turn the host collects the changes of all shards in one batch ([#drainTo]), writes it, and
@@ -220,6 +221,7 @@ public final class ShardStore {
     /// request.
     public Outcome apply(long index, long term, HybridTime stamp, Command command) {
         RunningDigest history = next(index);
+        Invariant.check(!mustWriteBefore(command), "%s applies an entry beside staged rows", shard);
         if (command instanceof Command.Merge merge) return merge(index, term, stamp, merge);
         rows.advanceTo(stamp);
         Outcome outcome =
@@ -485,6 +487,13 @@ public final class ShardStore {
     /// Whether something has been applied that is in no batch yet.
     public boolean hasPending() {
         return applied.index() != inStore.index();
+    }
+
+    /// Whether the next entry has to wait until the batch is written, because of a [staged
+    /// part][StagedParts]. `next` is its command, if it has one.
+    public boolean mustWriteBefore(@Nullable Command next) {
+        StagedParts staged = transactions.staged();
+        return staged.awaitsWrite() || (next != null && hasPending() && staged.isCommittedBy(next));
     }
 
     /// Adds all changes since the last batch. The host then writes the batch, with as many attempts

@@ -5,6 +5,7 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.wire.WireWriter;
 import java.nio.ByteBuffer;
 
 /// The keys of a shard's rows in the node's store. Every key starts with the shard (8 bytes), the
@@ -29,6 +30,8 @@ import java.nio.ByteBuffer;
 /// | `h` | n | | the mutations held |
 /// | `x` | n | attempt, part | a prepared part of a transaction |
 /// | `y` | n | attempt | the shard's vote in a three-phase commit |
+/// | `q` | n | transaction | its [StagedPart] |
+/// | `z` | n | transaction, row, number | its [StagedRows] |
 /// | `t` | n | transaction: start, nonce | its outcome |
 /// | `g` | n | transaction | its commit, and others of the same start ([GroupedCommits]) |
 /// | `u` | n | transaction | a commit that other shards have yet to finish |
@@ -52,6 +55,8 @@ final class StoreKeys {
     static final byte HELD = 'h';
     static final byte PREPARED = 'x';
     static final byte VOTES = 'y';
+    static final byte STAGED_PARTS = 'q';
+    static final byte STAGED_ROWS = 'z';
     static final byte OUTCOMES = 't';
     static final byte GROUPED_COMMITS = 'g';
     static final byte UNFINISHED = 'u';
@@ -144,6 +149,17 @@ final class StoreKeys {
             if (versionKey.at(i) == 0) i++;
         }
         return Bytes.wrap(plain);
+    }
+
+    /// The routing key of the row at a bound of a scan over versions; empty for their start.
+    static Bytes rowOfBound(Bytes bound) {
+        WireWriter plain = new WireWriter(bound.length());
+        for (int i = PREFIX; i < bound.length(); i++) {
+            byte next = bound.at(i);
+            if (next == 0 && bound.at(++i) != (byte) 0xff) break;
+            plain.u8(next & 0xff);
+        }
+        return plain.take();
     }
 
     /// Whether two version keys are of one row.

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Finds the changes of a feed among a shard's stored versions. These lie in the order of their
 /// keys, the newest of each row first. So a step covers some rows for a whole period of time, and
@@ -26,14 +27,14 @@ final class StoredChanges {
 
     private record Version(HybridTime time, Bytes stored) {}
 
-    private final KvStore store;
+    private final Supplier<KvStore.View> store;
     private final VersionSpan shard;
     private final Partitioning partitioning;
     private final Function<HybridTime, PointInTimeView> views;
 
     /// `views` gives the rows as of a time.
     StoredChanges(
-            KvStore store,
+            Supplier<KvStore.View> store,
             VersionSpan shard,
             Partitioning partitioning,
             Function<HybridTime, PointInTimeView> views) {
@@ -148,7 +149,7 @@ final class StoredChanges {
         Walk(KeyRange range, ChangePage page) {
             this.page = page;
             span = new VersionSpan(shard.section(), range);
-            cursor = span.scan(store.latest(), span.from());
+            cursor = span.scan(store.get(), span.from());
             next();
         }
 
@@ -163,7 +164,7 @@ final class StoredChanges {
             for (int walked = 0; hasVersion && key.compareTo(storeKey) < 0; walked++) {
                 if (walked == WALK) {
                     cursor.close();
-                    cursor = span.scan(store.latest(), storeKey);
+                    cursor = span.scan(store.get(), storeKey);
                 }
                 next();
             }

@@ -43,26 +43,35 @@ public final class TransactionStateMachine {
 
     private final ShardRows rows;
     private final PreparedParts prepared;
+    private final StagedParts staged;
+    private final StagedSteps stagedSteps;
     private final TransactionOutcomes outcomes;
     private final CommitVotes votes;
     private final ThreePhaseVoter voter;
 
     TransactionStateMachine(ShardRows rows, Partitioning partitioning) {
         this.rows = rows;
-        prepared = new PreparedParts(rows.records(StoreKeys.PREPARED), partitioning);
+        staged = new StagedParts(rows, partitioning);
+        prepared = new PreparedParts(rows.records(StoreKeys.PREPARED), partitioning, staged);
         outcomes = new TransactionOutcomes(rows);
+        stagedSteps = new StagedSteps(staged, prepared, outcomes);
         votes = new CommitVotes(rows.records(StoreKeys.VOTES));
         voter = new ThreePhaseVoter(rows.layout().shard(), votes, outcomes);
     }
 
     void load(HybridTime applied) {
         prepared.load();
+        staged.load();
         votes.load();
         outcomes.load(applied);
     }
 
     public PreparedParts prepared() {
         return prepared;
+    }
+
+    public StagedParts staged() {
+        return staged;
     }
 
     public TransactionOutcomes outcomes() {
@@ -83,6 +92,7 @@ public final class TransactionStateMachine {
         return switch (step) {
             case TransactionCommand.Prepare prepare ->
                     refusal(step.tag(), prepare.attempt(), stamp);
+            case TransactionCommand.Stage stage -> refusal(step.tag(), stage.attempt(), stamp);
             case TransactionCommand.Commit commit -> refusal(step.tag(), commit.attempt(), stamp);
             case TransactionCommand.Abort abort -> refusal(step.tag(), abort.attempt(), stamp);
             case TransactionCommand.Elect elect ->
@@ -113,7 +123,9 @@ public final class TransactionStateMachine {
     Optional<Attempt> blockerOf(Command write) {
         return prepared.isEmpty()
                 ? Optional.empty()
-                : Optional.ofNullable(prepared.conflictsWith(write).pollFirst());
+                : Optional.ofNullable(prepared.conflictsWith(write).pollFirst())
+                        .or(() ->
+                                staged.lookups().blockerOf(write).map(StagedLookups.Reserved::by));
     }
 
     Result apply(TransactionCommand step, HybridTime stamp, RunningDigest history) {
@@ -121,6 +133,8 @@ public final class TransactionStateMachine {
             case TransactionCommand.Prepare prepare ->
                     outcome(prepare.attempt(), stamp)
                             .orElseGet(() -> prepareOrVote(prepare, stamp));
+            case TransactionCommand.Stage stage ->
+                    outcome(stage.attempt(), stamp).orElseGet(() -> stage(stage, stamp, history));
             case TransactionCommand.Commit commit ->
                     outcome(commit.attempt(), stamp)
                             .or(() -> awaitedVote(commit.attempt()))
@@ -137,6 +151,15 @@ public final class TransactionStateMachine {
                 yield Result.WRITTEN;
             }
         };
+    }
+
+    private TransactionResult stage(
+            TransactionCommand.Stage step, HybridTime stamp, RunningDigest history) {
+        return stagedSteps.stage(
+                step,
+                stamp,
+                history,
+                () -> changedRead(step).or(() -> conflict(step, step.attempt(), false)));
     }
 
     /// A shard that has voted cannot decide alone any more.
@@ -176,6 +199,7 @@ public final class TransactionStateMachine {
     /// Two coordinators of one attempt may know different shard maps. A part that one of them has
     /// prepared says nothing about the rows of the other, and must not get a second decider.
     private boolean isDividedDifferently(TransactionCommand.Prepare prepare) {
+        if (staged.of(prepare.attempt()).isPresent()) return true;
         for (PreparedPart part : prepared.of(prepare.attempt())) {
             if (!part.decider().equals(prepare.decider())) return true;
             if (part.number() == prepare.part() && !part.rows().equals(prepare.rows())) return true;
@@ -211,6 +235,10 @@ public final class TransactionStateMachine {
     private Result finish(
             TransactionCommand.Finish finish, HybridTime stamp, RunningDigest history) {
         Attempt attempt = finish.attempt();
+        Optional<StagedPart> large = staged.of(attempt);
+        if (large.isPresent() && StagedSteps.commits(large.get(), finish))
+            return stagedSteps.finish(large.get(), finish, stamp, history);
+        large.ifPresent(stagedSteps::drop);
         voter.finish(attempt, finish.commitTime());
         List<PreparedPart> parts = prepared.of(attempt);
         if (finish.commitTime().isEmpty()) {
@@ -239,8 +267,11 @@ public final class TransactionStateMachine {
     }
 
     private Optional<TransactionResult> conflict(
-            Command step, Attempt attempt, boolean mayHoldParts) {
+            TransactionCommand step, Attempt attempt, boolean mayHoldParts) {
         if (prepared.isEmpty()) return Optional.empty();
+        Optional<TransactionResult> reserved =
+                staged.isEmpty() ? Optional.empty() : staged.lookups().conflict(step, attempt);
+        if (reserved.isPresent()) return reserved;
         NavigableSet<Attempt> others = prepared.conflictsWith(step);
         others.remove(attempt);
         if (others.isEmpty()) return Optional.empty();
@@ -257,11 +288,13 @@ public final class TransactionStateMachine {
 
     void drainTo(KvBatch batch, ClusterVersion version) {
         prepared.drainTo(batch);
+        staged.drainTo(batch);
         votes.drainTo(batch);
         outcomes.drainTo(batch, version);
     }
 
     void written() {
         outcomes.written();
+        staged.written();
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.protocol.RowWrites;
@@ -22,21 +23,30 @@ final class UnflushedVersions {
 
     private final VersionSpan span;
     private final Partitioning partitioning;
-    private final RowCache.CachePartition cache;
+    private final RowCache sharedCache;
+    private RowCache.CachePartition cache;
     private final List<Version> versions = new ArrayList<>();
 
     /// Built only for reads: most batches are written before anybody reads them.
     private final TreeMap<Bytes, Optional<Row>> newest = new TreeMap<>();
 
     private int versionsInNewest;
-    private final DeletedRanges deletedRanges = new DeletedRanges();
+    private DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
 
     /// `span`: the shard's versions in the store. `cache`: the cache of stored rows.
-    UnflushedVersions(VersionSpan span, Partitioning partitioning, RowCache.CachePartition cache) {
+    UnflushedVersions(VersionSpan span, Partitioning partitioning, RowCache cache) {
         this.span = span;
         this.partitioning = partitioning;
-        this.cache = cache;
+        sharedCache = cache;
+        this.cache = cache.newPartition();
+    }
+
+    /// Stored rows have changed without passing through here.
+    void forgetStoredRows() {
+        Invariant.check(isEmpty(), "stored rows change below unflushed ones");
+        cache = sharedCache.newPartition();
+        deletedRanges = new DeletedRanges();
     }
 
     boolean isEmpty() {

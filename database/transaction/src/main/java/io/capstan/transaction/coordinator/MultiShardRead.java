@@ -86,7 +86,7 @@ final class MultiShardRead {
         calls.read(
                 request,
                 next.getKey(),
-                new TransactionQuery.Read(next.getValue(), time, read.lock()),
+                new TransactionQuery.Read(next.getValue(), time, read.lock(), read.staged()),
                 this::answered);
     }
 

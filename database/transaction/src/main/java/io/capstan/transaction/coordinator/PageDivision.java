@@ -115,7 +115,7 @@ final class PageDivision {
     private HybridTime time() {
         if (request.operation() instanceof TransactionQuery.Read read) return read.time().time();
         CommitRequest commit = (CommitRequest) request.operation();
-        return commit.preparedShards().isEmpty()
+        return commit.preparedShards().isEmpty() || commit.staging().isPresent()
                 ? commit.after()
                 : HybridTime.ofMillis(commit.attempt().transaction().startMillis());
     }
@@ -163,7 +163,8 @@ final class PageDivision {
                 commit.preparedShards(),
                 commit.after(),
                 commit.commitWait(),
-                commit.protocol());
+                commit.protocol(),
+                commit.staging());
     }
 
     private CommitRequest.TablePart replaceIn(CommitRequest.TablePart part, List<PageRead> shares) {

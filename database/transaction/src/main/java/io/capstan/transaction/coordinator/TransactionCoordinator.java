@@ -26,6 +26,7 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.Staging;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
@@ -201,13 +202,22 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         boolean onlyWaits =
                 rows.isEmpty() && commit.preparedShards().isEmpty() && commit.commitWait();
         if (onlyWaits) calls.replyWhenPast(request, commit.after(), readOnlyCommit(commit.after()));
-        else if (rows.isEmpty() || rows.size() != parts)
+        else if ((rows.isEmpty() && !mayLackRows(commit)) || rows.size() != parts)
             calls.reply(
                     request,
                     new Outcome.Refused(
                             ErrorCode.MALFORMED,
                             "a commit needs at least one key, and must name each table once"));
+        else if (commit.staging().isPresent())
+            new StagingStep(calls, request, commit).start(commit.staging().get(), rows);
         else protocol(commit.protocol()).commit(request, commit, rows);
+    }
+
+    /// The seal and the commit of a transaction whose rows are all staged.
+    private static boolean mayLackRows(CommitRequest commit) {
+        return !commit.preparedShards().isEmpty()
+                && commit.protocol() == CommitProtocol.TWO_PHASE
+                && commit.staging().map(Staging.Seal.class::isInstance).orElse(commit.isLastPart());
     }
 
     private static Outcome readOnlyCommit(HybridTime time) {

@@ -71,7 +71,7 @@ final class TwoPhaseCommit {
     private boolean mayHaveCommitted;
     private boolean replied;
 
-    /// `rows`: by shard, not empty; the first shard decides, unless an earlier part has chosen one.
+    /// `rows`: by shard; the first shard decides, unless an earlier part has chosen one.
     TwoPhaseCommit(
             ShardCalls calls,
             ShardDirectory directory,
@@ -79,7 +79,10 @@ final class TwoPhaseCommit {
             Request request,
             CommitRequest commit,
             Map<ShardId, ReadWriteSet> rows) {
-        Invariant.check(!rows.isEmpty(), "%s commits no rows", commit.attempt());
+        Invariant.check(
+                !rows.isEmpty() || !commit.preparedShards().isEmpty(),
+                "%s commits no rows",
+                commit.attempt());
         this.calls = calls;
         this.directory = directory;
         this.finisher = finisher;

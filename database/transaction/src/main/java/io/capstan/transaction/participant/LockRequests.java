@@ -7,6 +7,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
@@ -49,7 +50,7 @@ final class LockRequests {
 
     /// A request is answered before the router or the client would repeat it and so make its
     /// outcome uncertain.
-    private static final int MAX_WAIT_MILLIS = 500;
+    static final int MAX_WAIT_MILLIS = 500;
 
     private record WantedLock(Bytes key, Access access) {}
 
@@ -172,6 +173,21 @@ final class LockRequests {
         LockOwner owner = owners.get(attempt.transaction());
         if (owner == null || owner.attempt.number() > attempt.number()) return;
         remove(owner);
+        continueGranted();
+    }
+
+    /// The store reserves the step's rows now, so their locks end. Whoever waits asks again, and
+    /// meets the staged part first. It must not hold such a lock meanwhile: the part's transaction
+    /// may want it again.
+    void staged(TransactionCommand.Stage step) {
+        Set<Bytes> keys = new LinkedHashSet<>(step.keys());
+        for (LockOwner owner : owners.values()) {
+            if (owner.open != null && owner.open.isPlainWrite()) continue;
+            answerPending(owner);
+            if (table.awaitedKey(owner.id()).filter(keys::contains).isPresent())
+                table.leaveQueue(owner.id());
+        }
+        table.release(step.attempt().transaction(), keys);
         continueGranted();
     }
 

@@ -112,16 +112,26 @@ final class LockTable {
 
     void releaseAll(TransactionId transaction) {
         leaveQueue(transaction);
-        for (Bytes key : keysOf(transaction)) {
-            RowLock lock = Objects.requireNonNull(locks.get(key));
-            Invariant.check(
-                    lock.holders.remove(transaction) != null,
-                    "%s does not hold %s",
-                    transaction,
-                    key);
-            advanceQueue(key, lock);
-        }
+        for (Bytes key : keysOf(transaction)) release(transaction, key);
         held.remove(transaction);
+    }
+
+    /// Releases those of the keys that the transaction holds.
+    void release(TransactionId transaction, Set<Bytes> keys) {
+        List<Bytes> kept = new ArrayList<>();
+        for (Bytes key : List.copyOf(keysOf(transaction))) {
+            if (keys.contains(key)) release(transaction, key);
+            else kept.add(key);
+        }
+        if (kept.isEmpty()) held.remove(transaction);
+        else held.put(transaction, kept);
+    }
+
+    private void release(TransactionId transaction, Bytes key) {
+        RowLock lock = Objects.requireNonNull(locks.get(key));
+        Invariant.check(
+                lock.holders.remove(transaction) != null, "%s does not hold %s", transaction, key);
+        advanceQueue(key, lock);
     }
 
     /// The next transaction whose wait has ended; null if there is none.
@@ -147,7 +157,7 @@ final class LockTable {
                 .toList();
     }
 
-    private void leaveQueue(TransactionId transaction) {
+    void leaveQueue(TransactionId transaction) {
         Waiter waiter = waiters.remove(transaction);
         if (waiter == null) return;
         RowLock lock = Objects.requireNonNull(locks.get(waiter.key()));

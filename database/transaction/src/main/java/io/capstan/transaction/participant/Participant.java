@@ -43,12 +43,16 @@ public final class Participant {
     private final PreparedWaiters waiters;
     private final PlainReads plainReads;
     private final SnapshotReads snapshotReads;
+    private final StagingHeartbeats heartbeats;
+    private final StagedLocks stagedLocks;
     private LockRequests locks;
     private boolean isLeader;
 
     public Participant(ParticipantContext context) {
         this.context = context;
-        waiters = new PreparedWaiters(context);
+        heartbeats = new StagingHeartbeats(context);
+        stagedLocks = new StagedLocks(context, heartbeats);
+        waiters = new PreparedWaiters(context, heartbeats);
         plainReads = new PlainReads(context, waiters);
         snapshotReads = new SnapshotReads(context, waiters);
         locks = new LockRequests(context);
@@ -63,6 +67,7 @@ public final class Participant {
         if (leads == isLeader) return;
         isLeader = leads;
         locks.submitWaiting();
+        heartbeats.forgetAll();
         locks = new LockRequests(context);
         if (needsTicks()) context.requestTicks();
     }
@@ -84,9 +89,14 @@ public final class Participant {
         if (!isLeader) context.submit(request);
         else if (operation instanceof TransactionQuery query) transactionQuery(request, query);
         else if (operation instanceof TransactionCommand step) commitStep(request, step);
-        else if (!locks.isEmpty() && operation instanceof Command write)
-            locks.plainWrite(request, write);
+        else if (operation instanceof Command write) plainWrite(request, write);
         else context.submit(request);
+    }
+
+    private void plainWrite(Request request, Command write) {
+        if (stagedLocks.takesPlainWrite(request, write)) return;
+        if (locks.isEmpty()) context.submit(request);
+        else locks.plainWrite(request, write);
     }
 
     private void transactionQuery(Request request, TransactionQuery query) {
@@ -95,9 +105,9 @@ public final class Participant {
                 Optional<Outcome> refusal =
                         futureRefusal(read.time().time()).or(() -> lockRefusal(read));
                 if (refusal.isPresent()) context.answer(request, refusal.get());
-                else if (read.lock().isPresent())
+                else if (read.lock().isEmpty()) context.submit(request);
+                else if (!stagedLocks.takesLock(request, read.target(), read.lock().get()))
                     locks.lock(request, read.target(), read.lock().get());
-                else context.submit(request);
             }
             case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _ ->
                     answer(request, query);
@@ -147,6 +157,8 @@ public final class Participant {
     static Optional<Attempt> attemptOf(Operation operation) {
         if (operation instanceof TransactionCommand.Prepare prepare)
             return Optional.of(prepare.attempt());
+        if (operation instanceof TransactionCommand.Stage stage)
+            return Optional.of(stage.attempt());
         if (operation instanceof TransactionCommand.Commit commit)
             return Optional.of(commit.attempt());
         return operation instanceof TransactionQuery.Read read
@@ -169,20 +181,28 @@ public final class Participant {
                     snapshotReads
                             .refusal(read.target())
                             .ifPresentOrElse(
-                                    why -> context.answer(request, why),
-                                    () -> snapshotReads.read(request, read, skippedKeys(read)));
+                                    why -> context.answer(request, why), () -> read(request, read));
             case TransactionQuery.RenewLocks renewal -> {
                 locks.renew(renewal);
+                heartbeats.heard(renewal);
                 reply(request, Result.WRITTEN);
             }
             case TransactionQuery.ReleaseLocks release -> {
                 locks.release(release.attempt());
+                heartbeats.ended(release.attempt());
                 reply(request, Result.WRITTEN);
             }
             case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
             case TransactionQuery.ListActivity(boolean showsVotes) ->
                     reply(request, new TransactionResult.Activities(activities(showsVotes)));
         }
+    }
+
+    private void read(Request request, TransactionQuery.Read read) {
+        if (read.staged().isEmpty()) snapshotReads.read(request, read, skippedKeys(read));
+        else
+            context.answer(
+                    request, new StagedReads(context).read(read.target(), read.staged().get()));
     }
 
     /// An attempt that is pre-committed here may be acknowledged already, so the answer waits.
@@ -201,7 +221,9 @@ public final class Participant {
 
     private TransactionResult outcomeOf(Attempt attempt) {
         return state().outcome(attempt, context.store().appliedStamp())
-                .orElseGet(() -> new TransactionResult.Undecided(locks.preparesParts(attempt)));
+                .orElseGet(() ->
+                        new TransactionResult.Undecided(
+                                locks.preparesParts(attempt) || heartbeats.isAlive(attempt)));
     }
 
     private void reply(Request request, Result result) {
@@ -213,12 +235,15 @@ public final class Participant {
         if (lock == null
                 || lock.policy() != WaitPolicy.SKIP_LOCKED
                 || !(read.target() instanceof RowsToRead.Keys(List<Bytes> keys))) return List.of();
-        return keys.stream().filter(key -> !locks.holds(lock, key)).toList();
+        return keys.stream()
+                .filter(key -> !locks.holds(lock, key) || stagedLocks.isReserved(key, lock))
+                .toList();
     }
 
     private List<TransactionActivity> activities(boolean showsVotes) {
         List<TransactionActivity> all = new ArrayList<>();
         locks.addActivities(all);
+        stagedLocks.addActivities(all);
         waiters.addActivities(all, showsVotes);
         return all.stream()
                 .sorted(Comparator.comparing(TransactionActivity::transaction))
@@ -255,6 +280,8 @@ public final class Participant {
                 && result instanceof TransactionResult.Committed) locks.release(commit.attempt());
         else if (step instanceof TransactionCommand.Finish finish
                 && finish.commitTime().isPresent()) locks.release(finish.attempt());
+        else if (step instanceof TransactionCommand.Stage stage
+                && result instanceof TransactionResult.Prepared) locks.staged(stage);
         else if (result instanceof TransactionResult.Aborted aborted
                 && aborted.code() == ErrorCode.ROW_LOCKED)
             state().prepared().conflictsWith(step).forEach(waiters::gaveWayTo);
@@ -268,6 +295,8 @@ public final class Participant {
     /// Time has passed. Returns whether further ticks are needed.
     public boolean tick() {
         locks.tick();
+        heartbeats.tick();
+        stagedLocks.tick();
         waiters.tick(isLeader);
         return needsTicks();
     }
@@ -275,6 +304,7 @@ public final class Participant {
     private boolean needsTicks() {
         return !locks.isEmpty()
                 || !waiters.isEmpty()
+                || !stagedLocks.isEmpty()
                 || (isLeader
                         && (!state().prepared().isEmpty() || state().outcomes().hasUnfinished()));
     }

@@ -11,6 +11,7 @@ import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.PreparedPart;
 import io.capstan.storage.shard.PreparedParts;
+import io.capstan.storage.shard.StagedPart;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,10 +42,12 @@ final class PreparedWaiters {
     private record WaitingRequest(Request request, Runnable retry) {}
 
     private final ParticipantContext context;
+    private final StagingHeartbeats heartbeats;
     private final Map<Attempt, List<WaitingRequest>> byBlocker = new LinkedHashMap<>();
     private long nextRecoveryNanos = Long.MIN_VALUE;
 
-    PreparedWaiters(ParticipantContext context) {
+    PreparedWaiters(ParticipantContext context, StagingHeartbeats heartbeats) {
+        this.heartbeats = heartbeats;
         this.context = context;
     }
 
@@ -70,7 +73,7 @@ final class PreparedWaiters {
         byBlocker
                 .entrySet()
                 .removeIf(each -> {
-                    if (prepared().contains(each.getKey())) return false;
+                    if (prepared().blocks(each.getKey())) return false;
                     ready.addAll(each.getValue());
                     return true;
                 });
@@ -89,11 +92,21 @@ final class PreparedWaiters {
             long age = ageMillis(part.preparedAt());
             if (byBlocker.containsKey(attempt) && age >= ASK_AFTER_MILLIS)
                 resolve(part, age >= ABORT_AFTER_MILLIS);
-            else if (isLeader && age >= ABORT_UNNOTICED_AFTER_MILLIS) resolve(part, true);
+            else if (isLeader && isAbandoned(attempt, age)) resolve(part, true);
         }
         if (!isLeader) return;
         for (UnfinishedCommit commit : context.store().transactions().outcomes().unfinished())
             if (ageMillis(commit.time()) >= FINISH_AFTER_MILLIS) context.finish(commit);
+    }
+
+    private boolean isAbandoned(Attempt attempt, long ageMillis) {
+        return stagedPart(attempt).filter(part -> !part.isCommitted()).isPresent()
+                ? !heartbeats.isAlive(attempt)
+                : ageMillis >= ABORT_UNNOTICED_AFTER_MILLIS;
+    }
+
+    private Optional<StagedPart> stagedPart(Attempt attempt) {
+        return context.store().transactions().staged().of(attempt);
     }
 
     /// A younger transaction gave way to this one instead of waiting, which counts as waiting too.
@@ -114,6 +127,11 @@ final class PreparedWaiters {
 
     void addActivities(List<TransactionActivity> activities, boolean showsVotes) {
         for (Attempt attempt : prepared().attempts()) {
+            Optional<StagedPart> staged = stagedPart(attempt);
+            if (staged.isPresent()) {
+                activities.add(activityOf(staged.get()));
+                continue;
+            }
             List<PreparedPart> parts = prepared().of(attempt);
             int rows = parts.stream().mapToInt(part -> part.rows().writes().size()).sum();
             activities.add(
@@ -147,6 +165,19 @@ final class PreparedWaiters {
                             0,
                             Bytes.EMPTY,
                             List.of()));
+    }
+
+    private static TransactionActivity activityOf(StagedPart part) {
+        TransactionActivity.State undecided =
+                part.isSealed()
+                        ? TransactionActivity.State.PREPARED
+                        : TransactionActivity.State.HOLDS_LOCKS;
+        return new TransactionActivity(
+                part.attempt().transaction(),
+                part.isCommitted() ? TransactionActivity.State.FINISHING : undecided,
+                Math.clamp(part.writes(), 0, Integer.MAX_VALUE),
+                Bytes.EMPTY,
+                List.of());
     }
 
     private static Bytes firstKey(ReadWriteSet rows) {

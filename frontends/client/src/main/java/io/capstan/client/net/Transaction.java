@@ -165,6 +165,38 @@ public final class Transaction implements AutoCloseable {
         port.run(() -> core.write(table.entry(), table.addExpiry(write)));
     }
 
+    /// Whether the cluster's version allows [#stageAsync]. It may have to ask.
+    @Internal
+    public boolean canStage() {
+        return transactions.canStage();
+    }
+
+    /// See [TransactionCore#isLargerThan].
+    @Internal
+    public boolean isLargerThan(int rows) {
+        return port.call(() -> core.isLargerThan(rows));
+    }
+
+    /// See [TransactionCore#stage].
+    @Internal
+    public CompletionStage<?> stageAsync(Table table, List<Mutation> hidden, int stepRows) {
+        return port.start(() ->
+                core.stage(
+                        table.entry(), hidden.stream().map(table::addExpiry).toList(), stepRows));
+    }
+
+    /// See [TransactionCore#hiddenWrites].
+    @Internal
+    public CompletionStage<Map<Bytes, Optional<Row>>> hiddenWritesAsync(
+            Table table, List<Bytes> keys) {
+        return port.start(() -> core.hiddenWrites(table.entry(), keys));
+    }
+
+    @Internal
+    public void showHidden() {
+        port.run(core::showHidden);
+    }
+
     /// An estimate of the memory for its writes, locks and remembered reads.
     @Internal
     public long heapBytes() {

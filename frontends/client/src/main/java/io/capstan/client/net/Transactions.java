@@ -90,6 +90,7 @@ public final class Transactions {
     private final FeatureCheck threePhase;
     private volatile boolean hasClusterTime;
     private volatile boolean hasThreePhase;
+    private volatile boolean hasStaging;
 
     Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
         this.client = client;
@@ -119,6 +120,13 @@ public final class Transactions {
                     hasThreePhase = true;
                     return commit.get();
                 });
+    }
+
+    boolean canStage() {
+        if (!hasStaging
+                && new FeatureCheck(client, Feature.STAGED_WRITES)
+                        .isActive(ReadOptions.at(Consistency.EVENTUAL))) hasStaging = true;
+        return hasStaging;
     }
 
     /// `tables`: empty for all. No snapshot is held once it is older than `maxAge`.

@@ -12,7 +12,6 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
-import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,12 +79,8 @@ final class CommitSender {
     }
 
     private AsyncResult<HybridTime> send() {
-        if (!buffer.remembersAllReads())
-            throw TransactionBuffer.tooLarge(
-                    "depends on more than " + TransactionLimits.MAX_ROWS + " keys and pages");
-        boolean checksAllReads =
-                requests.options.isolation() == Isolation.SERIALIZABLE
-                        || requests.options.linearizable();
+        buffer.requireAllReads();
+        boolean checksAllReads = requests.checksAllReads();
         List<CommitRequest.TablePart> tables = new ArrayList<>();
         for (TableBuffer table : buffer.tables())
             tables.add(

@@ -6,14 +6,22 @@ import io.capstan.core.request.ErrorCode;
 public final class Savepoint {
     private final int mark;
     private final Object lastWrite;
+    private final long number;
 
     Savepoint(TransactionBuffer buffer) {
         mark = buffer.mark();
         lastWrite = buffer.writeBefore(mark);
+        number = buffer.numbers.first + mark;
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal write is not the same one
     void restore(TransactionBuffer buffer) {
+        if (number < buffer.numbers.first) {
+            buffer.undoTo(0);
+            buffer.numbers.undoStagedFrom(number);
+            buffer.showHidden();
+            return;
+        }
         if (buffer.writeBefore(mark) != lastWrite)
             throw new TransactionFailure(
                     ErrorCode.MALFORMED,

@@ -41,6 +41,12 @@ final class TableBuffer {
 
     final Set<PageRead> requiredPages = new LinkedHashSet<>();
 
+    /// How many of `locked` are older than the latest savepoint.
+    int locksBeforeSavepoint;
+
+    /// Null until writes to this table are staged.
+    @Nullable StagedKeys staged;
+
     TableBuffer(TableEntry table) {
         this.table = table;
     }
@@ -128,7 +134,7 @@ final class TableBuffer {
         return set.build();
     }
 
-    private static Mutation rewrite(Bytes key, Optional<Row> row) {
+    static Mutation rewrite(Bytes key, Optional<Row> row) {
         return row.isPresent()
                 ? new Mutation.Put(key, row.get().value(), Bytes.EMPTY, Expiry.of(row.get()))
                 : new Mutation.Delete(key);

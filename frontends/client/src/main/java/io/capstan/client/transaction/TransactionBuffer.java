@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction has read and written in all tables, within its limits, and its savepoints.
@@ -33,6 +34,14 @@ final class TransactionBuffer {
     private long writtenBytes;
     private long lockedBytes;
     private int reads;
+
+    /// Those of them that have stayed here when the others were staged.
+    private int keptReads;
+
+    final WriteNumbers numbers = new WriteNumbers();
+
+    /// Staging has dropped reads that no commit checks, so the snapshot cannot move any more.
+    boolean forgotReads;
 
     TableBuffer of(TableEntry table) {
         return tables.computeIfAbsent(
@@ -82,11 +91,21 @@ final class TransactionBuffer {
         return reads <= TransactionLimits.MAX_ROWS;
     }
 
-    void write(TableBuffer table, Mutation write) {
+    void requireAllReads() {
+        if (!remembersAllReads())
+            throw tooLarge(
+                    "depends on more than " + TransactionLimits.MAX_ROWS + " keys and pages");
+    }
+
+    static void requireValid(Mutation write) {
         RequestLimits.writeRefusal(write)
                 .ifPresent(why -> {
                     throw new TransactionFailure(why);
                 });
+    }
+
+    void write(TableBuffer table, Mutation write) {
+        requireValid(write);
         Bytes routingKey = table.routingKey(write.key());
         Mutation before = table.writes.put(routingKey, write);
         writtenBytes += ReadWriteSet.bytes(write);
@@ -130,6 +149,8 @@ final class TransactionBuffer {
     /// The number of writes to keep when rolling back to this point.
     int mark() {
         hasSavepoint = true;
+        if (!undoLog.isEmpty()) numbers.marks.set(undoLog.size());
+        for (TableBuffer table : tables.values()) table.locksBeforeSavepoint = table.locked.size();
         return undoLog.size();
     }
 
@@ -149,5 +170,65 @@ final class TransactionBuffer {
             writtenBytes -= ReadWriteSet.bytes(Objects.requireNonNull(undone));
             if (before == null) writtenRows--;
         }
+    }
+
+    /// Whether it has more writes, locks or new reads than `rows`, or half of the bytes that it
+    /// may.
+    boolean isLargerThan(int rows) {
+        return Math.max(
+                                Math.max(undoLog.size(), writtenRows),
+                                Math.max(lockedRows, reads - keptReads))
+                        > rows
+                || heapBytes() > TransactionLimits.MAX_BYTES / 2;
+    }
+
+    /// Removes the writes. For each savepoint, `taker` gets what the keys had before the next one.
+    void takeWrites(BiConsumer<TableBuffer, StagingParts.NumberedWrite> taker) {
+        int places = undoLog.size();
+        while (!undoLog.isEmpty()) {
+            int mark = Math.max(0, numbers.marks.previousSetBit(undoLog.size() - 1));
+            for (UndoRecord each : undoLog.subList(mark, undoLog.size()))
+                taker.accept(
+                        each.table(),
+                        numbered(each.table(), each.routingKey(), numbers.first + mark));
+            undoTo(mark);
+        }
+        for (TableBuffer table : tables.values())
+            for (Bytes routingKey : table.writes.keySet())
+                taker.accept(table, numbered(table, routingKey, WriteNumbers.BEFORE_SAVEPOINTS));
+        numbers.skip(places);
+        hasSavepoint = true;
+    }
+
+    private static StagingParts.NumberedWrite numbered(
+            TableBuffer table, Bytes routingKey, long number) {
+        return new StagingParts.NumberedWrite(
+                routingKey, number, Objects.requireNonNull(table.writes.get(routingKey)));
+    }
+
+    /// All but the remaining versions of keys was taken for staging.
+    void emptied() {
+        reads = 0;
+        for (TableBuffer table : tables.values()) {
+            reads += table.versions.size();
+            table.writes.clear();
+            table.locked.clear();
+            table.locksBeforeSavepoint = 0;
+            table.pages.clear();
+            table.requiredPages.clear();
+            table.requiredKeys.clear();
+        }
+        keptReads = reads;
+        writtenRows = 0;
+        lockedRows = 0;
+        writtenBytes = 0;
+        lockedBytes = 0;
+    }
+
+    /// From now on reads see all staged writes that are not undone.
+    void showHidden() {
+        numbers.showHidden();
+        for (TableBuffer table : tables.values())
+            if (table.staged != null) table.staged.showHidden();
     }
 }

@@ -50,6 +50,8 @@ public final class TransactionCore {
     private final TransactionBuffer buffer = new TransactionBuffer();
     private final TransactionLocks locks;
     private final TransactionReads reads;
+    private final StagedWrites staged;
+    private @Nullable StagingSender staging;
     private List<TableBuffer> previousRun;
     private boolean busy;
     private boolean committing;
@@ -64,6 +66,7 @@ public final class TransactionCore {
         this.previousRun = previousRun;
         locks = new TransactionLocks(requests);
         reads = new TransactionReads(requests, buffer, locks);
+        staged = new StagedWrites(requests, buffer, reads);
     }
 
     /// Sends nothing yet. `partRows`: at most [TransactionLimits#MAX_PART_ROWS].
@@ -116,7 +119,8 @@ public final class TransactionCore {
                     TableBuffer table = buffer.of(entry);
                     List<Bytes> unknown = keys.stream().filter(key -> !table.knows(key)).toList();
                     return reads.fetch(table, unknown, lockingFrom(RUN_THAT_LOCKS_KEYS))
-                            .map(found -> rowsOf(table, keys, found.rows()));
+                            .then(found ->
+                                    staged.over(table, keys, rowsOf(table, keys, found.rows())));
                 });
     }
 
@@ -132,7 +136,7 @@ public final class TransactionCore {
                     List<Bytes> missing =
                             wanted.stream().filter(key -> !table.isLocked(key, mode)).toList();
                     return reads.fetch(table, missing, Optional.of(new Locking(mode, policy)))
-                            .map(found -> {
+                            .then(found -> {
                                 found.skipped().forEach(wanted::remove);
                                 for (Bytes key : missing)
                                     if (wanted.contains(key))
@@ -143,8 +147,9 @@ public final class TransactionCore {
                                                         mode,
                                                         Optional.ofNullable(
                                                                 found.rows().get(key))));
-                                return new LockedRows(
-                                        rowsOf(table, wanted, found.rows()), found.skipped());
+                                return staged.over(
+                                                table, wanted, rowsOf(table, wanted, found.rows()))
+                                        .map(rows -> new LockedRows(rows, found.skipped()));
                             });
                 });
     }
@@ -212,13 +217,12 @@ public final class TransactionCore {
                                                     ? from
                                                     : more));
                     return AsyncResult.repeat(() ->
-                            reads.page(
+                            page(
                                             table,
                                             new RowsToRead.Page(
                                                     new KeyRange(from, until),
                                                     starts.remove(),
                                                     limit),
-                                            lockingFrom(RUN_THAT_LOCKS_SCANS),
                                             isRequired)
                                     .map(page -> {
                                         starts.add(page.more());
@@ -227,6 +231,12 @@ public final class TransactionCore {
                                                 : Optional.of(page);
                                     }));
                 });
+    }
+
+    private AsyncResult<ScanPage> page(
+            TableBuffer table, RowsToRead.Page asked, boolean isRequired) {
+        return reads.page(table, asked, lockingFrom(RUN_THAT_LOCKS_SCANS), isRequired)
+                .then(page -> staged.over(table, asked, page));
     }
 
     private Optional<Locking> lockingFrom(int firstRun) {
@@ -242,6 +252,43 @@ public final class TransactionCore {
         } catch (TransactionFailure e) {
             throw failed(e);
         }
+    }
+
+    /// Whether the buffer has more than so many writes, locks or reads, or takes much memory.
+    public boolean isLargerThan(int rows) {
+        return buffer.isLargerThan(rows);
+    }
+
+    /// Moves the buffer to the shards, in steps of at most `stepRows`. Then it adds the `hidden`
+    /// writes, which reads and locks do not see before [#showHidden]. A failure ends the
+    /// transaction.
+    public AsyncResult<Nothing> stage(TableEntry entry, List<Mutation> hidden, int stepRows) {
+        return step(() -> {
+            requireWritable();
+            if (staging == null)
+                staging = new StagingSender(requests, buffer, locks, reads, stepRows);
+            StagingSender sender = staging;
+            AsyncResult<Nothing> result =
+                    AsyncResult.from(() -> sender.stage(buffer.of(entry), hidden));
+            result.whenDone(
+                    unused -> {},
+                    failure ->
+                            end(
+                                    alreadyEnded(
+                                            "was rolled back, because its writes could not be staged")));
+            return result;
+        });
+    }
+
+    /// The hidden writes of those keys that have one; empty for a deletion.
+    public AsyncResult<Map<Bytes, Optional<Row>>> hiddenWrites(
+            TableEntry entry, Collection<Bytes> keys) {
+        return step(() -> staged.hidden(buffer.of(entry), keys));
+    }
+
+    public void showHidden() {
+        requireReady();
+        buffer.showHidden();
     }
 
     /// Makes a commit that writes fail unless the key has this version; zero means no row.
@@ -277,7 +324,11 @@ public final class TransactionCore {
     /// results.
     public void rollbackTo(Savepoint savepoint) {
         requireReady();
-        savepoint.restore(buffer);
+        try {
+            savepoint.restore(buffer);
+        } catch (TransactionFailure e) {
+            throw failed(e);
+        }
     }
 
     /// Ends the transaction, whatever the result. Gives the commit timestamp.
@@ -288,8 +339,9 @@ public final class TransactionCore {
     public AsyncResult<HybridTime> commit(CommitProtocol protocol) {
         return step(() -> {
             committing = true;
-            return new CommitSender(requests, buffer, locks, reads, protocol)
-                    .commit()
+            return (staging != null && staging.hasStaged()
+                            ? staging.commit(protocol)
+                            : new CommitSender(requests, buffer, locks, reads, protocol).commit())
                     .map(time -> {
                         end(alreadyEnded("has committed"));
                         return time;

@@ -136,7 +136,12 @@ final class TransactionLocks {
         renew();
     }
 
-    private void renewIn(ShardId shard) {
+    boolean isReleased() {
+        return released;
+    }
+
+    /// The renewals are also the heartbeats of a staged part.
+    void renewIn(ShardId shard) {
         shards.add(shard);
         if (released) release(List.of());
         else if (!renewing) {

@@ -129,7 +129,7 @@ final class TransactionReads {
         });
     }
 
-    private static List<Bytes> takeBatch(SortedSet<Bytes> keys) {
+    static List<Bytes> takeBatch(SortedSet<Bytes> keys) {
         List<Bytes> batch = new ArrayList<>();
         while (!keys.isEmpty() && batch.size() < Command.MAX_PARTS) batch.add(keys.removeFirst());
         return batch;
@@ -257,7 +257,7 @@ final class TransactionReads {
     /// Checks that everything read so far is the same in the new snapshot. Whatever prevents that
     /// counts as a conflict, because the transaction cannot go on.
     private AsyncResult<Nothing> recheck() {
-        if (!buffer.remembersAllReads()) throw conflict("a locked row");
+        if (!buffer.remembersAllReads() || buffer.forgotReads) throw conflict("a locked row");
         List<CommitRequest.TablePart> reads =
                 buffer.tables().stream()
                         .map(table -> new CommitRequest.TablePart(table.table.id(), table.reads()))
@@ -283,7 +283,7 @@ final class TransactionReads {
                 });
     }
 
-    private Outcome.Done done(Outcome outcome) {
+    Outcome.Done done(Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             latestRead = HybridTime.max(latestRead, done.stamp());
             return done;

@@ -13,6 +13,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
@@ -46,6 +47,11 @@ final class TransactionRequests {
 
     Attempt attempt() {
         return attempt;
+    }
+
+    /// Whether the commit checks everything that was read.
+    boolean checksAllReads() {
+        return options.isolation() == Isolation.SERIALIZABLE || options.linearizable();
     }
 
     /// Call it only when the current attempt can no longer commit.

@@ -2,6 +2,7 @@ package io.capstan.sql.activity;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.PartitionedKeys;
 import io.capstan.sql.table.transaction.StorageKeys;
@@ -55,7 +56,9 @@ final class KeyLog {
     private int size;
     private int compactionSize = FIRST_COMPACTION_ENTRIES;
 
+    /// The log of a staged transaction ends at the limit of all others.
     void add(String keyspace, Bytes key, boolean exclusive) {
+        if (size >= KvTransaction.MAX_ROWS) return;
         newest = new Link(new Entry(keyspace, key, exclusive), newest);
         if (++size == compactionSize) compact();
     }

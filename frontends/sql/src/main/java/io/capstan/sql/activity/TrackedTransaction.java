@@ -7,9 +7,11 @@ import io.capstan.sql.activity.LockGroup.Status;
 import io.capstan.sql.activity.SessionReport.Wait;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +94,11 @@ final class TrackedTransaction implements KvTransaction {
     public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
         store.expect(keyspace, key, value);
         expected.add(keyspace, key, false);
+    }
+
+    @Override
+    public Optional<KvStaging> staging() {
+        return store.staging();
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.plan.PlanPrinter;
-import java.util.ArrayList;
+import io.capstan.sql.relation.RowCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +16,19 @@ import org.jspecify.annotations.Nullable;
 public record TargetPlan(Operator root, SlotList slots, RowScope scope) {
     /// The newest version of each row that still satisfies WHERE once it is locked. A row of the
     /// table occurs at most once.
-    public List<@Nullable Object[]> lockRows(Execution execution) {
-        List<@Nullable Object[]> rows = new ArrayList<>();
+    public RowCursor lockRows(Execution execution) {
         Cursor cursor = root.open(execution, Operator.ALL_ROWS);
-        while (cursor.next()) {
-            rows.add(slots.save(execution));
-            execution.memory().reserve(rows.getLast());
-        }
-        return rows;
+        return new RowCursor() {
+            private @Nullable Object @Nullable [] last;
+
+            @Override
+            public @Nullable Object @Nullable [] next() {
+                // SET has used the slots, where the input expects to find its last row.
+                if (last != null) slots.load(execution, last);
+                last = cursor.next() ? slots.save(execution) : null;
+                return last;
+            }
+        };
     }
 
     public List<String> explain(@Nullable Execution analyzed) {

@@ -4,7 +4,6 @@ import io.capstan.sql.binder.Projection;
 import io.capstan.sql.binder.TargetPlan;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.OutputColumn;
-import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.table.write.RowBatches;
@@ -17,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// UPDATE, or DELETE if there is no SET. It locks all its rows, and then changes them in batches.
+/// UPDATE, or DELETE if there is no SET. It locks and changes its rows in batches.
 final class ChangePlan implements DmlPlan {
     private final WritableTable table;
     private final TargetPlan target;
@@ -56,7 +55,7 @@ final class ChangePlan implements DmlPlan {
         var context = (WriteContext) execution.context();
         TableWriter writer = context.writes().writer(table);
         var affected = new AffectedRows(returning, execution);
-        new RowBatches(RowCursor.of(target.lockRows(execution)), context.functions())
+        new RowBatches(target.lockRows(execution), context)
                 .forEach(batch -> change(batch, execution, writer, affected));
         return affected;
     }
@@ -68,6 +67,7 @@ final class ChangePlan implements DmlPlan {
             AffectedRows affected) {
         List<RowChange> changes = new ArrayList<>();
         List<@Nullable Object[]> results = new ArrayList<>();
+        writer.lookUp(batch);
         for (@Nullable Object[] input : batch) {
             // A statement changes a row once, even if its WITH clause has the same target.
             if (writer.hasWritten(input)) continue;
@@ -79,6 +79,7 @@ final class ChangePlan implements DmlPlan {
             results.add(result);
         }
         writer.apply(changes);
+        writer.endBatch();
         for (@Nullable Object[] result : results) affected.add(result);
     }
 }

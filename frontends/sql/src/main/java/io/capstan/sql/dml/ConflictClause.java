@@ -73,6 +73,7 @@ final class ConflictClause {
             writer.apply(List.of(new RowChange(existing, result)));
             affected.add(result);
         }
+        writer.endBatch();
     }
 
     /// The row that replaces `existing`, or null to leave it.

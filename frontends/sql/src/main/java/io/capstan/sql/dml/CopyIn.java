@@ -79,7 +79,7 @@ public final class CopyIn {
                 CopyReader.open(
                         options, table.stored().name(), columns, client, context.functions());
         var rules = new RowRules(table, context);
-        var batches = new RowBatches(() -> nextRow(reader, rules), context.functions());
+        var batches = new RowBatches(() -> nextRow(reader, rules), context);
         batches.forEach(context.writes().inserter(table, batches.isLarge()));
         context.writes().finish();
         return batches.rowCount();

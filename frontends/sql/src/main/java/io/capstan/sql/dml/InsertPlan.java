@@ -102,9 +102,7 @@ final class InsertPlan implements DmlPlan {
     @Override
     public AffectedRows execute(Execution execution) {
         var context = (WriteContext) execution.context();
-        var batches =
-                new RowBatches(
-                        newRows(execution, new RowRules(table, context)), context.functions());
+        var batches = new RowBatches(newRows(execution, new RowRules(table, context)), context);
         var inserter = context.writes().inserter(table, onlyInserts && batches.isLarge());
         var affected = new AffectedRows(returning, execution);
         batches.forEach(batch -> {

@@ -30,7 +30,7 @@ public final class MemoryBudget {
     private long nextCheckBytes = CHECK_STEP_BYTES;
     private @Nullable BitSet blocks;
 
-    MemoryBudget(StatementMemory shared, long limitBytes) {
+    public MemoryBudget(StatementMemory shared, long limitBytes) {
         this(null, shared, limitBytes);
     }
 

@@ -56,6 +56,15 @@ public final class StatementMemory {
         return file;
     }
 
+    /// Memory with a file of its own, for what outlasts the statement. Its owner must [#close] it.
+    public StatementMemory outlasting() {
+        return new StatementMemory(session);
+    }
+
+    public void close() {
+        if (!ended) session.adjust(-end());
+    }
+
     /// Removes the temporary file, and returns what was charged.
     long end() {
         if (file != null) file.close();

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 record CopyCommands(EngineSession session) {
     StatementResult copyIn(Command.CopyFrom copy) {
         session.context().requireReadWrite("COPY FROM");
+        session.context().allowStaging();
         var load = new CopyIn(copy, session.context());
         session.context().forbidRepetition();
         return StatementResult.of("COPY " + load.run(session.client()));

@@ -117,6 +117,7 @@ final class RowPlan implements Plan {
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
+        if (!onlyReads()) context.allowStaging();
         context.useRows(bound.relations());
         return bound.start(context, parameters);
     }

@@ -206,6 +206,17 @@ final class SessionContext implements WriteContext, PlanningContext {
         return functionUsedCatalog;
     }
 
+    @Override
+    public int stagingRows() {
+        return settings.parsed().stagingRows();
+    }
+
+    /// For a statement that writes or locks.
+    void allowStaging() {
+
+        transaction().store().staging().ifPresent(staging -> staging.stageBeyond(stagingRows()));
+    }
+
     void requireReadWrite(String command) {
         if (settings.isReadOnly())
             throw SqlErrors.of(

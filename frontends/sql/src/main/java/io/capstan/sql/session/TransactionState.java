@@ -196,6 +196,7 @@ final class TransactionState {
     }
 
     void close() {
+        deferredChecks.close();
         abandonStore();
         tableLocks.releaseAll();
         for (var scope : AdvisoryLocks.Scope.values()) advisoryLocks.unlockAll(scope);
@@ -248,6 +249,7 @@ final class TransactionState {
     private void end(boolean committed) {
         status = TransactionStatus.IDLE;
         startMicros = null;
+        deferredChecks.close();
         deferredChecks = new DeferredChecks();
         savepoints.clear();
         cursors.endTransaction(committed);

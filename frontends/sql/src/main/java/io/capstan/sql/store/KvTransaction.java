@@ -3,6 +3,7 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.CommitProtocol;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction over any number of transactional keyspaces. Reads and locks see its own writes;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// and then written. After `SERIALIZATION`, `DEADLOCK` or `TOO_LARGE` the store may end the
 /// transaction; later reads and the commit then fail too. After other failures it can go on.
 public interface KvTransaction {
-    /// The most rows that a transaction writes or locks; beyond it, `TOO_LARGE`.
+    /// The most rows that a transaction writes or locks without [#staging]; beyond it, `TOO_LARGE`.
     int MAX_ROWS = 250_000;
 
     /// The most bytes that a transaction writes; beyond it, `TOO_LARGE`.
@@ -70,6 +71,11 @@ public interface KvTransaction {
     /// forgotten. A commit without writes and locks need not check it. Under SERIALIZABLE, a commit
     /// without conditions of its own checks the earlier ones like reads.
     void expect(String keyspace, Bytes key, @Nullable Bytes value);
+
+    /// Empty if the store cannot stage writes.
+    default Optional<KvStaging> staging() {
+        return Optional.empty();
+    }
 
     /// An estimate of the memory for its writes, locks and remembered reads. It must be cheap.
     long heapBytes();

@@ -18,11 +18,14 @@ public final class SqlRun {
     /// The others run every statement in their threads.
     private static final double SESSIONS_ON_LOOP = 0.75;
 
+    private static final double SESSIONS_THAT_STAGE = 0.7;
+
     private final ExternalWorkload.Run run;
     private final Isolation isolation;
     private final Randomness random;
     private final boolean reshards;
     private final boolean threePhase;
+    private final boolean stages;
     private long lastNumber = 1_000;
 
     public SqlRun(
@@ -30,7 +33,9 @@ public final class SqlRun {
             Isolation isolation,
             Randomness random,
             boolean reshards,
-            boolean threePhase) {
+            boolean threePhase,
+            boolean stages) {
+        this.stages = stages;
         this.threePhase = threePhase;
         this.reshards = reshards;
         this.run = run;
@@ -45,6 +50,11 @@ public final class SqlRun {
     /// Whether the databases split and merge.
     public boolean reshards() {
         return reshards;
+    }
+
+    /// Whether most sessions stage even a few writes.
+    public boolean stages() {
+        return stages;
     }
 
     /// Unique in the run, and above the keys of all rows that a schema inserts.
@@ -79,6 +89,8 @@ public final class SqlRun {
                         + "'");
         if (threePhase && random.chance(TransactionPlan.THREE_PHASE_SHARE))
             connection.execute("SET capstan.commit = '3pc'");
+        if (stages && random.chance(SESSIONS_THAT_STAGE))
+            connection.execute("SET capstan.staging_threshold = " + random.between(1, 5));
         if (random.chance(SESSIONS_WITH_TIMEOUT))
             connection.execute(
                     "SET "

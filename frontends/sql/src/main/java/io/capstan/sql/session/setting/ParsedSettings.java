@@ -10,13 +10,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that every statement needs, parsed once when they change. A timeout of 0 means no
-/// limit.
+/// limit. `stagingRows` is 0 under three-phase commit, which cannot commit staged writes.
 public record ParsedSettings(
         ZoneId timeZone,
         boolean isoIntervals,
         List<String> searchPath,
         @Nullable Consistency level,
         long statementMemoryBytes,
+        int stagingRows,
         long statementTimeoutMillis,
         long lockTimeoutMillis,
         long idleTimeoutMillis,
@@ -39,6 +40,12 @@ public record ParsedSettings(
                                         Setting.STATEMENT_MEMORY,
                                         values.apply(Setting.STATEMENT_MEMORY))
                         << 10,
+                values.apply(Setting.COMMIT).equals("3pc")
+                        ? 0
+                        : (int)
+                                Amount.STAGING_ROWS.parse(
+                                        Setting.STAGING_THRESHOLD,
+                                        values.apply(Setting.STAGING_THRESHOLD)),
                 millis.apply(Setting.STATEMENT_TIMEOUT),
                 millis.apply(Setting.LOCK_TIMEOUT),
                 millis.apply(Setting.IDLE_TIMEOUT),

@@ -32,6 +32,11 @@ public enum Setting implements SettingDefinition {
             "",
             SettingType.CONSISTENCY,
             "The consistency level; empty for each table's own."),
+    STAGING_THRESHOLD(
+            "capstan.staging_threshold",
+            "100000",
+            SettingType.STAGING_ROWS,
+            "The writes from which on a statement stages them at the shards; 0 for never."),
     STATEMENT_MEMORY(
             "capstan.statement_memory",
             "64MB",

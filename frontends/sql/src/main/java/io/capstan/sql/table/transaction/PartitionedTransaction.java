@@ -5,8 +5,10 @@ import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that takes the engine's keys, and stores those of directory tables as
@@ -71,6 +73,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     @Override
     public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
         store.expect(keyspace, PartitionedKeys.stored(keyspace, key), value);
+    }
+
+    @Override
+    public Optional<KvStaging> staging() {
+        return store.staging().map(PartitionedStaging::new);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace of a table inside a transaction.
@@ -93,6 +94,14 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
             if (value == null) transaction.store().delete(keyspace(), key);
             else transaction.store().put(keyspace(), key, value);
         });
+    }
+
+    @Override
+    public Optional<HiddenWrites> hiddenWrites() {
+        return transaction
+                .store()
+                .staging()
+                .map(staging -> new HiddenWrites(transaction, staging, keyspace()));
     }
 
     @Override

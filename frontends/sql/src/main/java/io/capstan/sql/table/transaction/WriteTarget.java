@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the writes of a statement to one keyspace. Null stands for an absent row.
@@ -17,4 +18,9 @@ public interface WriteTarget {
 
     /// Notes that the row with this key gets another one.
     default void recordMove(Bytes key) {}
+
+    /// Empty if all writes must wait in memory for the statement's end.
+    default Optional<HiddenWrites> hiddenWrites() {
+        return Optional.empty();
+    }
 }

@@ -1,69 +1,104 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.core.transaction.NumberRanges;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.schema.ForeignKey;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The foreign key checks of a transaction that wait for its commit, and what `SET CONSTRAINTS` has
 /// said about deferring them.
+///
+/// The list of checks only grows, so that it can lie in a file and savepoints can share it. Those
+/// that were run or undone are marked as `over`.
 public final class DeferredChecks {
     /// A state to which the checks can return.
     public static final class Savepoint {
-        private final List<KeyCheck> pending;
+        private final NumberRanges over;
         private final int count;
         private final Map<Integer, Boolean> modes;
 
         private Savepoint(DeferredChecks checks) {
-            pending = checks.pending;
-            count = pending.size();
+            over = checks.over;
+            count = checks.count();
             modes = checks.modes;
         }
     }
 
     private static final int ALL_CONSTRAINTS = 0;
 
-    // Savepoints share both collections: the list only grows, and any other change replaces them.
-    private List<KeyCheck> pending = new ArrayList<>();
+    private @Nullable StatementMemory memory;
+    private @Nullable KeyList<KeyCheck.Kind> all;
+    private NumberRanges over = NumberRanges.NONE;
+
+    /// Savepoints share it, so a change replaces it.
     private Map<Integer, Boolean> modes = new TreeMap<>();
 
     /// Keeps the check for later if its constraint is deferred, and tells whether it did.
-    boolean defer(KeyCheck check) {
-        ForeignKey key = check.link().key();
-        if (key.timing() == ForeignKey.Timing.NOT_DEFERRABLE
-                || check.cause() == KeyCheck.Cause.RESTRICTED_PARENT_REMOVED) return false;
-        boolean usual =
-                modes.getOrDefault(
-                        ALL_CONSTRAINTS, key.timing() == ForeignKey.Timing.INITIALLY_DEFERRED);
-        if (!modes.getOrDefault(key.oid(), usual)) return false;
-        pending.add(check);
-        KeyCheck.requireWithinLimit(pending.size());
+    boolean defer(KeyCheck check, WriteContext context) {
+        if (!isDeferred(check.link(), check.cause())) return false;
+        if (all == null) {
+            memory = context.memory().outlasting();
+            all = new KeyList<>(memory, context.memoryLimitBytes());
+        }
+        check.addTo(all);
         return true;
     }
 
+    private boolean isDeferred(TableLink link, KeyCheck.Cause cause) {
+        ForeignKey key = link.key();
+        if (key.timing() == ForeignKey.Timing.NOT_DEFERRABLE
+                || cause == KeyCheck.Cause.RESTRICTED_PARENT_REMOVED) return false;
+        boolean usual =
+                modes.getOrDefault(
+                        ALL_CONSTRAINTS, key.timing() == ForeignKey.Timing.INITIALLY_DEFERRED);
+        return modes.getOrDefault(key.oid(), usual);
+    }
+
+    private int count() {
+        return all == null ? 0 : all.size();
+    }
+
+    private int firstPending() {
+        return over.contains(0) ? over.bounds().get(1).intValue() : 0;
+    }
+
     public boolean isEmpty() {
-        return pending.isEmpty();
+        return firstPending() == count();
+    }
+
+    private boolean anyPending(Predicate<KeyCheck.Kind> wanted) {
+        for (int i = firstPending(); all != null && i < all.size(); i++)
+            if (!over.contains(i) && wanted.test(all.kind(i))) return true;
+        return false;
     }
 
     /// Whether a waiting check relies on the present definition of the table.
     public boolean involve(int tableOid) {
-        return pending.stream()
-                .anyMatch(check ->
-                        check.link().child().oid() == tableOid
-                                || check.link().parent().oid() == tableOid);
+        return anyPending(kind ->
+                kind.link().child().oid() == tableOid || kind.link().parent().oid() == tableOid);
     }
 
     /// Sets the mode of these constraints, or of all if none is given, and runs the checks that are
-    /// no longer deferred.
+    /// no longer deferred. The others are added again.
     public void setMode(List<Integer> constraintOids, boolean deferred, WriteContext context) {
         modes = constraintOids.isEmpty() ? new TreeMap<>() : new TreeMap<>(modes);
         for (int oid : constraintOids.isEmpty() ? List.of(ALL_CONSTRAINTS) : constraintOids)
             modes.put(oid, deferred);
-        List<KeyCheck> due = new ArrayList<>(pending);
-        pending = new ArrayList<>();
-        due.removeIf(this::defer);
-        KeyCheck.verifyAll(due, context);
+        KeyList<KeyCheck.Kind> list = all;
+        if (list == null || !anyPending(kind -> !isDeferred(kind.link(), kind.cause()))) return;
+        int first = firstPending();
+        NumberRanges before = over;
+        over = over.with(0, list.size());
+        KeyCheck.verifyAll(
+                list,
+                first,
+                list.size(),
+                i -> !before.contains(i) && !defer(KeyCheck.at(list, i), context),
+                context);
     }
 
     public Savepoint savepoint() {
@@ -71,7 +106,12 @@ public final class DeferredChecks {
     }
 
     public void rollbackTo(Savepoint savepoint) {
-        pending = new ArrayList<>(savepoint.pending.subList(0, savepoint.count));
+        over = savepoint.over.with(savepoint.count, count());
         modes = savepoint.modes;
+    }
+
+    /// The transaction has ended.
+    public void close() {
+        if (memory != null) memory.close();
     }
 }

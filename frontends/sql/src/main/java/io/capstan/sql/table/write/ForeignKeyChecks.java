@@ -2,12 +2,9 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.ForeignKey;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Collects what the changes of a statement mean for foreign keys. At the statement's end it
@@ -16,9 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class ForeignKeyChecks {
     private record CheckId(int foreignKeyOid, KeyCheck.Cause cause, Bytes key) {}
 
+    /// The key of an action is the parent's old one, followed by its new one if it has one.
+    private record ActionKind(TableLink link, ForeignKey.Action action) {}
+
+    /// So many checks are remembered, to leave out equal ones. A repeated check only takes time.
+    private static final int MAX_RECENT = 65_536;
+
     private final WriteContext context;
-    private final Deque<ReferentialAction> actions = new ArrayDeque<>();
-    private final Map<CheckId, KeyCheck> checks = new LinkedHashMap<>();
+    private final Set<CheckId> recent = new LinkedHashSet<>();
+    private @Nullable KeyList<ActionKind> actions;
+    private @Nullable KeyList<KeyCheck.Kind> checks;
 
     ForeignKeyChecks(WriteContext context) {
         this.context = context;
@@ -33,13 +37,37 @@ final class ForeignKeyChecks {
     }
 
     void run() {
-        while (!actions.isEmpty()) actions.removeFirst().run(context);
-        List<KeyCheck> due = new ArrayList<>();
-        for (KeyCheck check : checks.values()) {
-            if (!context.deferredChecks().defer(check)) due.add(check);
-        }
-        checks.clear();
-        KeyCheck.verifyAll(due, context);
+        for (int i = 0; actions != null && i < actions.size(); i++)
+            action(actions.kind(i), actions.key(i)).run(context);
+        KeyList<KeyCheck.Kind> all = checks;
+        actions = null;
+        checks = null;
+        recent.clear();
+        if (all != null)
+            KeyCheck.verifyAll(
+                    all,
+                    0,
+                    all.size(),
+                    i -> !context.deferredChecks().defer(KeyCheck.at(all, i), context),
+                    context);
+    }
+
+    private static ReferentialAction action(ActionKind kind, @Nullable Object[] keys) {
+        int width = kind.link().key().columns().size();
+        return new ReferentialAction(
+                kind.link(),
+                kind.action(),
+                Arrays.copyOf(keys, width),
+                keys.length == width ? null : Arrays.copyOfRange(keys, width, keys.length));
+    }
+
+    private void addAction(
+            ActionKind kind, @Nullable Object[] oldKey, @Nullable Object @Nullable [] newKey) {
+        @Nullable Object[] keys =
+                Arrays.copyOf(oldKey, newKey == null ? oldKey.length : 2 * oldKey.length);
+        if (newKey != null) System.arraycopy(newKey, 0, keys, oldKey.length, newKey.length);
+        if (actions == null) actions = new KeyList<>(context.memory(), context.memoryLimitBytes());
+        actions.add(kind, keys);
     }
 
     private void childChanged(
@@ -64,7 +92,7 @@ final class ForeignKeyChecks {
             return;
         boolean restricted = action == ForeignKey.Action.RESTRICT;
         if (!restricted && action != ForeignKey.Action.NO_ACTION)
-            actions.add(new ReferentialAction(link, action, oldKey, newKey));
+            addAction(new ActionKind(link, action), oldKey, newKey);
         // Also after an action, which cannot see a child that is newer than the snapshot.
         add(
                 link,
@@ -77,9 +105,9 @@ final class ForeignKeyChecks {
     private void add(TableLink link, KeyCheck.Cause cause, @Nullable Object[] key) {
         context.transaction().dependOnLocks(link.parent());
         context.transaction().dependOnLocks(link.child());
-        checks.putIfAbsent(
-                new CheckId(link.key().oid(), cause, link.parentEntry(key)),
-                new KeyCheck(link, cause, key));
-        KeyCheck.requireWithinLimit(checks.size());
+        if (recent.size() == MAX_RECENT) recent.clear();
+        if (!recent.add(new CheckId(link.key().oid(), cause, link.parentEntry(key)))) return;
+        if (checks == null) checks = new KeyList<>(context.memory(), context.memoryLimitBytes());
+        new KeyCheck(link, cause, key).addTo(checks);
     }
 }

@@ -1,19 +1,16 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
-import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Something to verify about one key of a foreign key: it has a parent, or it has no children.
@@ -31,13 +28,40 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         RESTRICTED_PARENT_REMOVED
     }
 
+    /// What many checks have in common.
+    record Kind(TableLink link, Cause cause) {}
+
+    /// The most checks that are verified together.
+    private static final int BATCH_CHECKS = 4_096;
+
     /// One child is proof enough, but the store also reads those that the transaction has deleted.
     private static final int CHILDREN_PER_PAGE = 256;
 
     private static final RowLock SHARED = new RowLock(false, RowLock.WaitPolicy.WAIT);
 
-    /// Throws for the first violation.
-    static void verifyAll(Collection<KeyCheck> checks, WriteContext context) {
+    static KeyCheck at(KeyList<Kind> list, int index) {
+        Kind kind = list.kind(index);
+        return new KeyCheck(kind.link(), kind.cause(), list.key(index));
+    }
+
+    void addTo(KeyList<Kind> list) {
+        list.add(new Kind(link, cause), key);
+    }
+
+    /// Verifies those of the checks in [from, until) that are `due`. Throws for the first
+    /// violation.
+    static void verifyAll(
+            KeyList<Kind> list, int from, int until, IntPredicate due, WriteContext context) {
+        List<KeyCheck> batch = new ArrayList<>();
+        for (int i = from; i < until; i++) {
+            if (due.test(i)) batch.add(at(list, i));
+            if (batch.size() < BATCH_CHECKS && i < until - 1) continue;
+            verify(batch, context);
+            batch.clear();
+        }
+    }
+
+    private static void verify(List<KeyCheck> checks, WriteContext context) {
         if (checks.isEmpty()) return;
         context.transaction().advanceSnapshot();
         Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
@@ -74,14 +98,5 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         return !new KvCursor(children::scanVerified, link.childEntries(key, CHILDREN_PER_PAGE))
                 .nextPage()
                 .isEmpty();
-    }
-
-    static void requireWithinLimit(int pendingChecks) {
-        if (pendingChecks <= KvTransaction.MAX_ROWS) return;
-        throw SqlErrors.of(
-                        SqlState.PROGRAM_LIMIT_EXCEEDED,
-                        "a transaction can check at most %s foreign key values",
-                        KvTransaction.MAX_ROWS)
-                .withHint("Add the foreign key after loading the table.");
     }
 }

@@ -40,6 +40,7 @@ record ReferentialAction(
                             lockChildren(child.stored(), rows, entries, context))
                         changes.add(change(row, writer.rules(), context.functions()));
                     writer.apply(changes);
+                    writer.endBatch();
                 });
         context.writes().flush();
     }

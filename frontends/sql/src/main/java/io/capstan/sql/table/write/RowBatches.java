@@ -15,12 +15,26 @@ public final class RowBatches {
 
     private final RowCursor source;
     private final TypeContext interrupts;
+    private final int maxRows;
     private List<@Nullable Object[]> batch = new ArrayList<>();
     private boolean exhausted;
     private long rowCount;
 
     /// Reads the first batch.
     public RowBatches(RowCursor source, TypeContext interrupts) {
+        this(source, interrupts, MAX_ROWS);
+    }
+
+    /// For a statement, which can stage its writes only between two batches.
+    public RowBatches(RowCursor source, WriteContext context) {
+        this(
+                source,
+                context.functions(),
+                context.stagingRows() == 0 ? MAX_ROWS : Math.min(MAX_ROWS, context.stagingRows()));
+    }
+
+    private RowBatches(RowCursor source, TypeContext interrupts, int maxRows) {
+        this.maxRows = maxRows;
         this.source = source;
         this.interrupts = interrupts;
         readBatch();
@@ -47,7 +61,7 @@ public final class RowBatches {
         interrupts.checkInterrupt();
         batch = new ArrayList<>();
         long bytes = 0;
-        while (!exhausted && batch.size() < MAX_ROWS && bytes < MAX_HEAP_BYTES) {
+        while (!exhausted && batch.size() < maxRows && bytes < MAX_HEAP_BYTES) {
             @Nullable Object[] row = source.next();
             if (row == null) {
                 exhausted = true;

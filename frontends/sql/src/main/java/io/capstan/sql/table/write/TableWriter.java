@@ -50,10 +50,22 @@ public final class TableWriter {
         return buffer.isWritten(stored.keyOf(row));
     }
 
+    /// Saves [#hasWritten] a round trip for each of these rows.
+    public void lookUp(List<@Nullable Object[]> rows) {
+        if (buffer.hasStaged()) buffer.lookUp(rows.stream().map(stored::keyOf).toList());
+    }
+
+    /// Call it after each batch of rows, so that a large statement can stage its writes.
+    public void endBatch() {
+        buffer.endBatch();
+    }
+
+    /// Inserts one batch.
     public void insert(List<@Nullable Object[]> rows) {
         List<RowChange> changes = new ArrayList<>(rows.size());
         for (@Nullable Object[] row : rows) changes.add(new RowChange(null, row));
         apply(changes);
+        endBatch();
     }
 
     /// Applies changes in order, with at most one round trip. New rows must be complete.
@@ -132,6 +144,11 @@ public final class TableWriter {
             List<@Nullable Object[]> rows, List<IndexDefinition> indexes, RowStore snapshot) {
         List<Bytes> keys = new ArrayList<>();
         List<Integer> rowOfKey = new ArrayList<>();
+        if (buffer.hasStaged())
+            buffer.lookUp(
+                    rows.stream()
+                            .flatMap(row -> rules.keyed(row).uniqueKeysIn(indexes).stream())
+                            .toList());
         for (int i = 0; i < rows.size(); i++) {
             rules.validate(rows.get(i));
             for (Bytes key : rules.keyed(rows.get(i)).uniqueKeysIn(indexes)) {

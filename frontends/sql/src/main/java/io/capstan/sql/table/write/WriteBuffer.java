@@ -1,43 +1,69 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.HiddenWrites;
 import io.capstan.sql.table.transaction.WriteTarget;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The writes of a statement to one table, over the values of the keys that it has locked. Null
 /// stands for an absent row.
+///
+/// When they are many, it stages them between two batches. It answers as if it still had them, and
+/// asks the store for the keys that a batch needs.
 final class WriteBuffer {
     /// An entry of a map, and the objects around its key and value.
     private static final int ENTRY_BYTES = 128;
 
+    /// It stages when its writes take this much, however few they are.
+    private static final long STAGING_BYTES = 32 << 20;
+
+    /// After the first time, and when the node's memory runs short, so many writes are enough.
+    private static final int LEAST_STAGED_ROWS = 12_000;
+
     private final WriteTarget target;
+    private final @Nullable HiddenWrites hidden;
     private final StatementMemory memory;
     private final Map<Bytes, @Nullable Bytes> locked = new LinkedHashMap<>();
     private final Map<Bytes, @Nullable Bytes> written = new LinkedHashMap<>();
+
+    /// The keys that this batch has looked for among the staged writes, and those that it has
+    /// found.
+    private final Set<Bytes> lookedUp = new LinkedHashSet<>();
+
+    private final Map<Bytes, @Nullable Bytes> staged = new LinkedHashMap<>();
+
+    private boolean hasStaged;
     private long writtenBytes;
     private long chargedBytes;
 
     WriteBuffer(StatementMemory memory, WriteTarget target) {
         this.memory = memory;
         this.target = target;
+        hidden = target.hiddenWrites().orElse(null);
     }
 
     /// Locks, in one round trip, those keys that are not locked yet. They are sorted, so that two
     /// statements with the same keys do not deadlock.
     void lock(Collection<Bytes> keys) {
+        lookUp(keys);
         var missing = new TreeSet<Bytes>();
         for (Bytes key : keys) {
-            if (!locked.containsKey(key) && !written.containsKey(key)) missing.add(key);
+            if (!locked.containsKey(key) && !hasWriteOf(key)) missing.add(key);
         }
         if (missing.isEmpty()) return;
         Iterator<@Nullable Bytes> values = target.lockForWrite(List.copyOf(missing)).iterator();
@@ -45,11 +71,27 @@ final class WriteBuffer {
         memory.chargeTransaction();
     }
 
+    /// Saves [#isWritten] a round trip for each of these keys.
+    void lookUp(Collection<Bytes> keys) {
+        if (!hasStaged) return;
+        List<Bytes> unknown = new ArrayList<>();
+        for (Bytes key : keys) if (!written.containsKey(key) && lookedUp.add(key)) unknown.add(key);
+        if (!unknown.isEmpty()) staged.putAll(Objects.requireNonNull(hidden).of(unknown));
+    }
+
+    boolean hasStaged() {
+        return hasStaged;
+    }
+
+    private boolean hasWriteOf(Bytes key) {
+        return written.containsKey(key) || staged.containsKey(key);
+    }
+
     /// The key's value after the writes so far. Locks the key if necessary.
     @Nullable Bytes current(Bytes key) {
         if (written.containsKey(key)) return written.get(key);
         if (!locked.containsKey(key)) lock(List.of(key));
-        return locked.get(key);
+        return staged.containsKey(key) ? staged.get(key) : locked.get(key);
     }
 
     void confirmLock(Bytes key) {
@@ -57,7 +99,8 @@ final class WriteBuffer {
     }
 
     boolean isWritten(Bytes key) {
-        return written.containsKey(key);
+        if (hasStaged) lookUp(List.of(key));
+        return hasWriteOf(key);
     }
 
     void write(Bytes key, @Nullable Bytes value) {
@@ -74,17 +117,39 @@ final class WriteBuffer {
                         KvTransaction.MAX_ROWS,
                         KvTransaction.MAX_BYTES >> 20)
                 .withHint(
-                        "Split the work into several transactions. A load has no limit if the same"
-                                + " READ COMMITTED transaction has just created or truncated the"
-                                + " table.");
+                        "Split the work into several transactions. Larger ones need a table with transactions, capstan.commit = '2pc', capstan.staging_threshold above 0, and cluster version "
+                                + Feature.STAGED_WRITES.since()
+                                + ".");
     }
 
     void recordMove(Bytes key) {
         target.recordMove(key);
     }
 
+    /// No value that was locked or looked up so far is needed any more.
+    void endBatch() {
+        lookedUp.clear();
+        staged.clear();
+        if (hidden == null || hidden.thresholdRows() == 0) return;
+        if (locked.size() > LEAST_STAGED_ROWS) locked.clear();
+        if (!isLarge(hidden.thresholdRows()) || !hidden.add(written)) return;
+        hasStaged = true;
+        clear();
+    }
+
+    private boolean isLarge(int thresholdRows) {
+        if (written.size() >= thresholdRows || chargedBytes >= STAGING_BYTES) return true;
+        return written.size() >= LEAST_STAGED_ROWS
+                && (hasStaged || 4 * chargedBytes > memory.freeBytes());
+    }
+
     void flush() {
         if (!written.isEmpty()) target.write(written);
+        if (hasStaged) Objects.requireNonNull(hidden).show();
+        clear();
+    }
+
+    private void clear() {
         written.clear();
         locked.clear();
         writtenBytes = 0;

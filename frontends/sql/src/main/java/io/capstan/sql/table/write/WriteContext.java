@@ -14,6 +14,9 @@ public interface WriteContext extends TableContext {
 
     DeferredChecks deferredChecks();
 
+    /// The number of writes from which on a statement stages them; 0 for never.
+    int stagingRows();
+
     SessionStatistics statistics();
 
     /// The table, which belongs to the catalog of [#names], with its expressions bound.
