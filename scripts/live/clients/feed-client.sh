@@ -15,9 +15,11 @@ start_feed_client() {
     disown
 }
 
+# It inlines as little as `capstan bench`. Otherwise its compiler takes more time than the feed, for minutes.
 feed_client() {
     # shellcheck disable=SC2086
-    exec "$JDK25/bin/java" -Xmx512m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp "$feed_classes" FeedClient ${servers//,/ }
+    exec "$JDK25/bin/java" -Xmx512m -XX:+UseSerialGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=600 \
+        --enable-native-access=ALL-UNNAMED -cp "$feed_classes" FeedClient ${servers//,/ }
 }
 
 begin_round() {
