@@ -32,7 +32,7 @@ public final class Feeds implements HostPart {
     /// pages of them. A reader that is further behind is served from the store.
     private static final long MAX_RECENT_BYTES = 64L << 20;
 
-    private static final long MAX_RECENT_PAGES = 32;
+    private static final long MAX_RECENT_PAGES = 12;
 
     /// A shard without a poll for so long forgets its recent changes.
     private static final long IDLE_NANOS = 15_000_000_000L;

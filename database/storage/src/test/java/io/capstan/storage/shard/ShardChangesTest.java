@@ -75,8 +75,15 @@ final class ShardChangesTest {
     @Test
     void theRecentChangesHaveOnlyTheLastWriteOfACommandToAKey() {
         shard.rows().changes().keepRecent(1 << 20);
-        write(5, List.of(new Mutation.Put(utf8("b"), utf8("1")), new Mutation.Put(utf8("a"), utf8("1")), new Mutation.Delete(utf8("b"))));
-        assertThat(changesAfter(1, 1)).extracting(FeedChange::isDeletion).containsExactly(false, true);
+        write(
+                5,
+                List.of(
+                        new Mutation.Put(utf8("b"), utf8("1")),
+                        new Mutation.Put(utf8("a"), utf8("1")),
+                        new Mutation.Delete(utf8("b"))));
+        assertThat(changesAfter(1, 1))
+                .extracting(FeedChange::isDeletion)
+                .containsExactly(false, true);
     }
 
     @Test
