@@ -8,7 +8,9 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Disk;
+import io.capstan.core.port.Readers;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
 import io.capstan.core.wire.NodeIdentity;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.JoinCheck;
@@ -31,6 +33,7 @@ import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.ReaderThreads;
 import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.disk.FileDisk;
@@ -54,6 +57,7 @@ import io.capstan.server.saga.NodeSagas;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
+import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.storage.log.NodeLog;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -176,7 +180,13 @@ public final class NodeRunner implements AutoCloseable {
             register(store::writeBuffers);
             storeWriter.execute(BackgroundPriorities::lower);
             links = new FaultyNetwork(network, loops, settings.host().address());
-            Ports ports = new Ports(links, disk, store, clock, new SystemEntropy());
+            Readers readers =
+                    register(
+                            new ReaderThreads(
+                                    ScanProgramRunner.INSTANCE,
+                                    BackgroundPriorities::lowerThisThread,
+                                    this::readFinished));
+            Ports ports = new Ports(links, disk, store, readers, clock, new SystemEntropy());
             NodeMetrics metrics = telemetry.metrics();
             metrics.registerCounter(
                     NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);
@@ -267,6 +277,16 @@ public final class NodeRunner implements AutoCloseable {
 
     private void tablesChanged(Collection<TableEntry> tables) {
         sagas.tablesChanged(tables);
+    }
+
+    private void readFinished(long ticket, Result result) {
+        var _ =
+                loop.query(
+                        host,
+                        its -> {
+                            its.readFinished(ticket, result);
+                            return result;
+                        });
     }
 
     private void answerSagaRequest(Request request) {

@@ -62,7 +62,13 @@ class HostLoopTest {
             try (FileDisk disk = new FileDisk(Files.createDirectory(folder.resolve("log")), loop);
                     RocksStore store = new RocksStore(folder.resolve("store"), loop)) {
                 Ports ports =
-                        new Ports(new SilentNetwork(), disk, store, clock, new SystemEntropy());
+                        new Ports(
+                                new SilentNetwork(),
+                                disk,
+                                store,
+                                (_, _) -> {},
+                                clock,
+                                new SystemEntropy());
                 Host host =
                         new Host(
                                 HostOptions.named("n1", "here:1"),

@@ -6,14 +6,17 @@ import static io.capstan.core.transaction.LockMode.SHARED;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.LockedRows;
+import io.capstan.client.transaction.PendingPart;
 import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
@@ -113,6 +116,22 @@ final class ClusterTransaction implements KvTransaction {
                                                 ScanConversions.limit(scan),
                                                 ScanConversions.start(scan))));
         return ScanConversions.of(scan, page.rows(), page.more());
+    }
+
+    @Override
+    public boolean scansAtShards(String keyspace) {
+        return true;
+    }
+
+    @Override
+    public KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
+        shards.visit(keyspace, part.span().from());
+        PendingPart pending =
+                read(keyspace, table -> waiter.await(transaction.startPartAsync(table, part)));
+        return () ->
+                keyspaces
+                        .call(() -> waiter.await(transaction.takePartAsync(pending)))
+                        .map(read -> ScanConversions.withoutCopies(keyspace, read));
     }
 
     @Override

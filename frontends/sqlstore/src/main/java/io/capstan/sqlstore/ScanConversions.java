@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult.PartRead;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.transaction.KeyspaceNames;
@@ -31,5 +32,14 @@ final class ScanConversions {
                         .map(row -> new KvPage.Entry(row.key(), row.value()))
                         .toList(),
                 more.isEmpty() ? null : more);
+    }
+
+    static PartRead withoutCopies(String keyspace, PartRead read) {
+        if (read.rows().isEmpty() || !KeyspaceNames.belongsToSql(keyspace)) return read;
+        List<Row> rows =
+                read.rows().stream()
+                        .filter(row -> !VersionCopy.isCopy(row.key(), row.value()))
+                        .toList();
+        return read.withRows(rows);
     }
 }

@@ -25,6 +25,7 @@ import io.capstan.sqlsim.program.MovingKeys;
 import io.capstan.sqlsim.program.ParentsAndChildren;
 import io.capstan.sqlsim.program.Program;
 import io.capstan.sqlsim.program.Restores;
+import io.capstan.sqlsim.program.Seats;
 import io.capstan.sqlsim.program.SequenceValues;
 import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlAttempt;
@@ -72,6 +73,7 @@ final class SqlLoad implements ClientLoad {
                             new MovingKeys(),
                             new ParentsAndChildren(),
                             new EventLog(),
+                            new Seats(),
                             new SequenceValues()));
     private final Optional<Tenants> tenants;
     private final Restores restores;

@@ -7,6 +7,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;
@@ -36,6 +37,8 @@ abstract class SimulatedSqlCases {
                         public void requestAnswered(
                                 Request request, Outcome outcome, long begunNanos) {
                             sentBySql(request.operation());
+                            if (outcome instanceof Outcome.Done done)
+                                answered(request.operation(), done.result());
                         }
                     };
                 }
@@ -77,6 +80,9 @@ abstract class SimulatedSqlCases {
 
     /// A node has answered a request of the SQL engine.
     void sentBySql(Operation operation) {}
+
+    /// The same for one that was carried out.
+    void answered(Operation operation, Result result) {}
 
     SqlConnection connect(int place) {
         var process =

@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
@@ -83,9 +84,31 @@ public final class RequestLimits {
                                     page.keys().until(),
                                     page.limit(),
                                     page.start()));
+            case RowsToRead.Part part ->
+                    read.lock().isPresent()
+                            ? refused(
+                                    ErrorCode.MALFORMED, "a part of a scan cannot lock; read pages")
+                            : partOfScan(part);
             case RowsToRead.Recheck recheck ->
                     part(List.of(new ReadWriteSet(recheck.keys(), recheck.pages(), List.of())));
         };
+    }
+
+    private static Optional<Outcome.Refused> partOfScan(RowsToRead.Part part) {
+        if (part.ranges().isEmpty() || !KeyRanges.ascend(part.ranges()))
+            return refusedAsEmpty(
+                    "the ranges of the scan are missing or overlap; send them in order");
+        if (part.ranges().size() > RowsToRead.Part.MAX_RANGES
+                || part.program().length() > RowsToRead.Part.MAX_PROGRAM_BYTES)
+            return refused(
+                    ErrorCode.TOO_MANY_PARTS,
+                    "the scan has %d ranges and a program of %d bytes, the limits are %d and %d; split it",
+                    part.ranges().size(),
+                    part.program().length(),
+                    RowsToRead.Part.MAX_RANGES,
+                    RowsToRead.Part.MAX_PROGRAM_BYTES);
+        int limit = Math.min(part.limit(), part.maxExamined());
+        return scan(new Query.Scan(part.keys().from(), part.keys().until(), limit, Bytes.EMPTY));
     }
 
     private static Optional<Outcome.Refused> commit(CommitRequest commit) {

@@ -3,6 +3,7 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitVote;
@@ -33,6 +34,45 @@ public sealed interface TransactionResult extends Result {
             unread = List.copyOf(unread);
             skipped = List.copyOf(skipped);
             positions = List.copyOf(positions);
+        }
+    }
+
+    /// The answer to a [io.capstan.core.transaction.RowsToRead.Part].
+    ///
+    /// - `page`: what it has covered. Its hash is 0 unless the part is checked.
+    /// - `isDeclined`: the program has failed or exceeded a limit. There is no result, and the
+    ///   client reads the rows of `page` itself.
+    /// - `rows`, `output`: the result without a program, and that of a program.
+    /// - `cuts`: guesses where the next parts in this shard will begin.
+    /// - `shardStarts`: where the next shards begin.
+    ///
+    /// The last two are routing keys in the order of the scan. With them, a client can ask for
+    /// several parts at once.
+    record PartRead(
+            PageRead page,
+            boolean isDeclined,
+            List<Row> rows,
+            Bytes output,
+            List<Bytes> cuts,
+            List<Bytes> shardStarts)
+            implements TransactionResult {
+        public PartRead {
+            rows = List.copyOf(rows);
+            cuts = List.copyOf(cuts);
+            shardStarts = List.copyOf(shardStarts);
+        }
+
+        public static PartRead declined(KeyRange keys, KeyRange routingKeys) {
+            var page = new PageRead(keys, routingKeys, 0, 0);
+            return new PartRead(page, true, List.of(), Bytes.EMPTY, List.of(), List.of());
+        }
+
+        public PartRead withRows(List<Row> others) {
+            return new PartRead(page, isDeclined, others, output, cuts, shardStarts);
+        }
+
+        public PartRead withShardStarts(List<Bytes> starts) {
+            return new PartRead(page, isDeclined, rows, output, cuts, starts);
         }
     }
 

@@ -39,6 +39,7 @@ public final class RowExpiries {
     private static List<Row> rowsOf(Result result) {
         if (result instanceof Result.Rows found) return found.rows();
         if (result instanceof Result.ConditionFailed failed) return failed.actual();
+        if (result instanceof TransactionResult.PartRead part) return part.rows();
         return result instanceof TransactionResult.RowsRead read ? read.rows() : List.of();
     }
 
@@ -47,6 +48,7 @@ public final class RowExpiries {
             return new Result.Rows(rows, found.continuation(), found.earlierPositions());
         if (result instanceof Result.ConditionFailed failed)
             return new Result.ConditionFailed(failed.key(), rows);
+        if (result instanceof TransactionResult.PartRead part) return part.withRows(rows);
         if (result instanceof TransactionResult.RowsRead read)
             return new TransactionResult.RowsRead(
                     rows,

@@ -13,6 +13,7 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
     private static final int KEYS = 1;
     private static final int PAGE = 2;
     private static final int RECHECK = 3;
+    private static final int PART = 4;
 
     @Override
     public void write(RowsToRead value, WireWriter out) {
@@ -26,6 +27,12 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
                 RANGE.write(page.keys(), out);
                 out.bytes(page.start());
                 out.varint(page.limit());
+            }
+            case RowsToRead.Part part -> {
+                RANGE.write(part.keys(), out.u8(PART));
+                ListCodec.write(part.ranges(), RANGE, out);
+                out.bool(part.backward()).varint(part.limit()).varint(part.maxExamined());
+                out.bytes(part.program()).bool(part.isChecked());
             }
             case RowsToRead.Recheck recheck -> {
                 out.u8(RECHECK);
@@ -41,6 +48,15 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
         return switch (kind) {
             case KEYS -> new RowsToRead.Keys(ListCodec.read(in, BytesCodec.INSTANCE));
             case PAGE -> new RowsToRead.Page(RANGE.read(in), in.bytes(), in.varintAsInt());
+            case PART ->
+                    new RowsToRead.Part(
+                            RANGE.read(in),
+                            ListCodec.read(in, RANGE),
+                            in.bool(),
+                            in.varintAsInt(),
+                            in.varintAsInt(),
+                            in.bytes(),
+                            in.bool());
             case RECHECK ->
                     new RowsToRead.Recheck(
                             ListCodec.read(in, KEY_READ), ListCodec.read(in, PAGE_READ));

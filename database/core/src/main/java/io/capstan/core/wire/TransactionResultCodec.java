@@ -28,6 +28,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     private static final int UNDECIDED = 7;
     private static final int ACTIVITIES = 8;
     private static final int VOTED = 9;
+    private static final int PART_READ = 10;
 
     private static final Codec<Optional<PageRead>> OPTIONAL_PAGE = optional(PAGE_READ);
     private static final Codec<TransactionActivity.State> STATE =
@@ -80,6 +81,12 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                 out.bool(read.changed());
                 ListCodec.write(read.positions(), POSITION, out);
             }
+            case TransactionResult.PartRead part -> {
+                PAGE_READ.write(part.page(), out.u8(PART_READ));
+                ListCodec.write(part.rows(), RowCodec.INSTANCE, out.bool(part.isDeclined()));
+                ListCodec.write(part.cuts(), BytesCodec.INSTANCE, out.bytes(part.output()));
+                ListCodec.write(part.shardStarts(), BytesCodec.INSTANCE, out);
+            }
             case TransactionResult.LockPending pending -> {
                 out.u8(LOCK_PENDING);
                 out.bytes(pending.key());
@@ -125,6 +132,14 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                             ListCodec.read(in, BytesCodec.INSTANCE),
                             in.bool(),
                             ListCodec.read(in, POSITION));
+            case PART_READ ->
+                    new TransactionResult.PartRead(
+                            PAGE_READ.read(in),
+                            in.bool(),
+                            ListCodec.read(in, RowCodec.INSTANCE),
+                            in.bytes(),
+                            ListCodec.read(in, BytesCodec.INSTANCE),
+                            ListCodec.read(in, BytesCodec.INSTANCE));
             case LOCK_PENDING ->
                     new TransactionResult.LockPending(
                             in.bytes(), ListCodec.read(in, ATTEMPT), ListCodec.read(in, SHARD));

@@ -9,11 +9,13 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.port.Readers;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
@@ -33,6 +35,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Connects the transaction [Participant] of each replica to the node, and gives ticks to those
 /// that have locks, waiters, unfinished commits or [DelayedAnswers].
@@ -44,6 +48,7 @@ public final class Participants implements HostPart {
     private final NodeActors actors;
     private final Replicas replicas;
     private final Catalog catalog;
+    private final ReaderJobs reads;
     private final Set<ReplicaSlot<?>> ticking = new LinkedHashSet<>();
     private final ClientId client;
     private long lastRequestNumber;
@@ -54,7 +59,9 @@ public final class Participants implements HostPart {
             NodeActors actors,
             Replicas replicas,
             Catalog catalog,
+            ReaderJobs reads,
             ClientId client) {
+        this.reads = reads;
         this.client = client;
         this.requests = requests;
         this.actors = actors;
@@ -146,6 +153,11 @@ public final class Participants implements HostPart {
         @Override
         public void answer(Request request, Outcome outcome) {
             slot.answer(request.id(), outcome, requests.ofReplicas());
+        }
+
+        @Override
+        public boolean startRead(Supplier<Readers.Job> job, Consumer<Result> then) {
+            return reads.start(job, then);
         }
 
         @Override

@@ -72,6 +72,7 @@ public final class RequestDispatcher implements RouterContext {
             NodeActors actors,
             MessageSender messages,
             LocalRequests local,
+            ReaderJobs reads,
             Timers timers,
             Catalog catalog,
             Randomness random,
@@ -108,7 +109,7 @@ public final class RequestDispatcher implements RouterContext {
                         feedProofs);
         ofNode = new NodeRequests(this, actors, catalog, statistics);
         var emptyEntries = new ClientId(random.stream("empty entries").nextLong());
-        participants = new Participants(this, actors, replicas, catalog, emptyEntries);
+        participants = new Participants(this, actors, replicas, catalog, reads, emptyEntries);
     }
 
     public ClientRequests ofClients() {

@@ -66,6 +66,7 @@ final class ActorWiring {
                         actors,
                         base.sender,
                         base.local,
+                        base.reads,
                         base.timers,
                         catalog,
                         base.random.stream("router"),

@@ -11,6 +11,7 @@ import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.RequiredVersion;
 import io.capstan.node.dispatch.LocalRequests;
+import io.capstan.node.dispatch.ReaderJobs;
 import io.capstan.node.handshake.FolderHistory;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.Identity;
@@ -45,6 +46,7 @@ final class BaseWiring {
     final MessageSender sender;
     final LocalRequests local;
     final RequestTracer tracer;
+    final ReaderJobs reads;
 
     BaseWiring(
             HostOptions options,
@@ -78,5 +80,6 @@ final class BaseWiring {
         sender = new MessageSender(outgoing);
         local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);
+        reads = new ReaderJobs(ports.readers());
     }
 }

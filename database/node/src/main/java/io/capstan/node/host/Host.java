@@ -9,6 +9,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.Result;
 import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.ActorOutbox;
@@ -17,6 +18,7 @@ import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.dispatch.AccessControl;
+import io.capstan.node.dispatch.ReaderJobs;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
@@ -49,6 +51,7 @@ public final class Host {
     private final Lifecycle lifecycle;
     private final HostInputs inputs;
     private final FileSyncs fileSyncs;
+    private final ReaderJobs reads;
     private final HostPart handshakes;
     private final HostPart servingParts;
     private final HostPart rejection;
@@ -97,6 +100,7 @@ public final class Host {
         clusterVersion = wiring.storage.versions;
         lifecycle = wiring.lifecycle;
         inputs = wiring.inputs;
+        reads = wiring.base.reads;
         fileSyncs = wiring.fileSyncs();
         handshakes = wiring.handshakes();
         servingParts = wiring.servingParts();
@@ -139,6 +143,11 @@ public final class Host {
     /// The store's flush with this ticket is complete.
     public void flushed(long ticket) {
         inputs.flushed(ticket);
+    }
+
+    /// The job with this ticket has ended on its reader thread.
+    public void readFinished(long ticket, Result result) {
+        reads.finished(ticket, result);
     }
 
     /// Takes all waiting inputs and due timers, reads the clock after that, steps the actors, then

@@ -183,6 +183,7 @@ final class HostWiring {
                 dispatch.overload,
                 dispatch.requests.router(),
                 dispatch.requests.participants(),
+                base.reads,
                 new ActorTimers(base.timers, dispatch.actors, storage.replicas),
                 storage.resources,
                 expiry,

@@ -5,6 +5,8 @@ import io.capstan.core.port.Disk;
 import io.capstan.core.port.Entropy;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.Network;
+import io.capstan.core.port.Readers;
 
 /// Everything that differs between a real node and a simulated one.
-public record Ports(Network network, Disk disk, KvStore store, Clock clock, Entropy entropy) {}
+public record Ports(
+        Network network, Disk disk, KvStore store, Readers readers, Clock clock, Entropy entropy) {}

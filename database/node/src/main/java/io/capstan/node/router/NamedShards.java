@@ -53,6 +53,7 @@ final class NamedShards {
         return switch (target) {
             case RowsToRead.Keys keys -> holds(shard, keys.keys(), List.of());
             case RowsToRead.Page page -> shard.range().contains(page.start());
+            case RowsToRead.Part part -> part.beginsIn(shard.range());
             case RowsToRead.Recheck recheck ->
                     holds(
                             shard,

@@ -11,6 +11,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
 
@@ -24,6 +25,11 @@ public final class TransactionValidator {
         if (tooEarly.isPresent()) return tooEarly;
         if (stages(request.operation())) {
             tooEarly = catalog.versionRefusal(Feature.STAGED_WRITES, "a staged transaction");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
+        if (request.operation() instanceof TransactionQuery.Read read
+                && read.target() instanceof RowsToRead.Part) {
+            tooEarly = catalog.versionRefusal(Feature.ROW_PROGRAMS, "a scan on reader threads");
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (!(request.operation() instanceof CommitRequest commit))

@@ -69,6 +69,8 @@ final class LoadMeter {
             switch (read.target()) {
                 case RowsToRead.Keys keys -> sampleRow(keys.keys(), shard);
                 case RowsToRead.Page page -> sampleScan(page.keys().from(), page.start(), shard);
+                case RowsToRead.Part part ->
+                        sampleScan(part.keys().from(), part.span().from(), shard);
                 case RowsToRead.Recheck _ -> {}
             }
         }

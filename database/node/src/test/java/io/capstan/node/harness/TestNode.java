@@ -110,7 +110,8 @@ public final class TestNode implements HostObserver {
     }
 
     void start(HostOptions options, Optional<InitialCluster> founding, ProgramVersions program) {
-        Ports ports = new Ports(network(), disk, store, clock(), cluster.random::nextLong);
+        Ports ports =
+                new Ports(network(), disk, store, (_, _) -> {}, clock(), cluster.random::nextLong);
         host = new Host(options, founding, ports, this, program, startOptions);
     }
 

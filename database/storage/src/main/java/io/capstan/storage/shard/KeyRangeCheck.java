@@ -48,6 +48,10 @@ final class KeyRangeCheck {
                     shard.range().contains(page.start())
                             ? Optional.empty()
                             : moved("the start of the page", shard);
+            case RowsToRead.Part part ->
+                    part.beginsIn(shard.range())
+                            ? Optional.empty()
+                            : moved("the start of the scan", shard);
             case RowsToRead.Recheck recheck ->
                     first(shard, recheck.keys(), KeyRead::key)
                             .or(() -> refusalOfPages(shard, recheck.pages()));

@@ -90,6 +90,15 @@ final class PointInTimeView implements RowView {
         return stored.at(0) == EXPIRING ? new HybridTime(stored.longAt(1)) : HybridTime.ZERO;
     }
 
+    /// The value of a stored version; null for a deletion, and if it has expired by that time.
+    static @Nullable Bytes valueAt(Bytes stored, long time) {
+        byte kind = stored.at(0);
+        if (kind == PRESENT) return stored.slice(1, stored.length());
+        return kind == DELETED || stored.longAt(1) <= time
+                ? null
+                : stored.slice(1 + Long.BYTES, stored.length());
+    }
+
     @Override
     public Optional<Row> get(Bytes key) {
         return unlessExpired(version(key), times.liveAt());

@@ -8,6 +8,7 @@ import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.port.Readers;
 import io.capstan.core.protocol.RowView;
 import io.capstan.core.protocol.RowWrites;
 import io.capstan.core.request.Command;
@@ -18,6 +19,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
 import java.util.List;
@@ -177,6 +179,14 @@ public final class ShardRows {
     /// Like [#at], for transactions; [HybridTime#MAX] reads the newest rows, also within a batch.
     TransactionReader readerAt(HybridTime asOf) {
         return new TransactionReader(changes.snapshotOver(latest(), asOf), partitioning);
+    }
+
+    /// A job that reads the part as of a time, under the conditions of [#at]. It must be run, which
+    /// releases its snapshot.
+    public Readers.Job partReader(RowsToRead.Part part, HybridTime asOf) {
+        Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
+        KvStore.Snapshot snapshot = store.snapshot();
+        return new PartReader(snapshot, versionsIn(snapshot), span, partitioning, part, asOf);
     }
 
     /// The changes of the rows, for feeds. Everything applied must be in the store when they read.

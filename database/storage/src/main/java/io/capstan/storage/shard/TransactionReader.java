@@ -68,7 +68,11 @@ public final class TransactionReader {
     }
 
     private static void addTo(RunningDigest hash, Row row) {
-        hash.add(row.key()).add(row.version().value());
+        addTo(hash, row.key(), row.version());
+    }
+
+    static void addTo(RunningDigest hash, Bytes key, HybridTime version) {
+        hash.add(key).add(version.value());
     }
 
     /// Only rows with a value decide, because replicas collect deleted ones at different times.

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 ///    shards.
 final class MultiShardRead {
     private final ShardCalls calls;
+    private final TableShards shards;
     private final Request request;
     private final TransactionQuery.Read read;
     private final NavigableMap<ShardId, RowsToRead> unasked;
@@ -48,6 +49,7 @@ final class MultiShardRead {
     MultiShardRead(
             ShardCalls calls, TableShards shards, Request request, TransactionQuery.Read read) {
         this.calls = calls;
+        this.shards = shards;
         this.request = request;
         this.read = read;
         unasked = shards.divide(read.target());
@@ -94,15 +96,18 @@ final class MultiShardRead {
         if (replied) return;
         if (!(outcome instanceof Outcome.Done done)) reply(outcome);
         else if (done.result() instanceof TransactionResult.RowsRead part) add(done, part);
+        else if (done.result() instanceof TransactionResult.PartRead found
+                && read.target() instanceof RowsToRead.Part asked)
+            reply(done.withResult(found.withShardStarts(shards.boundsIn(asked))));
         else if (done.result() instanceof TransactionResult.LockPending pending) {
-            List<ShardId> shards =
+            List<ShardId> locked =
                     Stream.concat(
                                     positions.stream().map(TransactionResult.ShardPosition::shard),
                                     Stream.of(done.shard()))
                             .toList();
             reply(
                     done,
-                    new TransactionResult.LockPending(pending.key(), pending.blockers(), shards));
+                    new TransactionResult.LockPending(pending.key(), pending.blockers(), locked));
         }
     }
 

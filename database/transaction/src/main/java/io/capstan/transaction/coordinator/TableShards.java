@@ -5,6 +5,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.transaction.KeyRead;
@@ -17,11 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Divides keys and pages among the shards of a known table.
 final class TableShards {
+    /// A scan learns of further bounds when it has reached the last of these.
+    private static final int MAX_BOUNDS = 32;
+
     private final ShardDirectory directory;
     private final TableId table;
     private final ShardDescriptor first;
@@ -90,6 +95,7 @@ final class TableShards {
                 byShard.forEach((shard, its) -> divided.put(shard, new RowsToRead.Keys(its)));
             }
             case RowsToRead.Page page -> divided.put(ofRoutingKey(page.start()), page);
+            case RowsToRead.Part part -> divided.put(ofStart(part), part);
             case RowsToRead.Recheck recheck ->
                     divide(new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()))
                             .forEach((shard, its) ->
@@ -99,5 +105,25 @@ final class TableShards {
                                                     its.keyReads(), its.pageReads())));
         }
         return divided;
+    }
+
+    private ShardId ofStart(RowsToRead.Part part) {
+        if (!part.backward()) return ofRoutingKey(part.span().from());
+        SortedMap<Bytes, ShardDescriptor> all = directory.shardsOf(table);
+        Bytes end = part.span().until();
+        return ofRoutingKey(end.isEmpty() ? all.lastKey() : all.headMap(end).lastKey());
+    }
+
+    /// The first bounds between shards that the part's scan will cross.
+    List<Bytes> boundsIn(RowsToRead.Part part) {
+        KeyRange span = part.span();
+        SortedMap<Bytes, ShardDescriptor> later = directory.shardsOf(table).tailMap(span.from());
+        SortedMap<Bytes, ShardDescriptor> inside =
+                span.until().isEmpty() ? later : later.headMap(span.until());
+        return (part.backward() ? inside.reversed() : inside)
+                .keySet().stream()
+                        .filter(start -> !start.equals(span.from()))
+                        .limit(MAX_BOUNDS)
+                        .toList();
     }
 }

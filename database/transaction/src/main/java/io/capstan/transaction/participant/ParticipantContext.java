@@ -3,6 +3,7 @@ package io.capstan.transaction.participant;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.port.Readers;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -12,6 +13,8 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.UnfinishedCommit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// What a [Participant] needs from its replica and its node.
 public interface ParticipantContext {
@@ -29,6 +32,10 @@ public interface ParticipantContext {
     Outcome read(Query query);
 
     void answer(Request request, Outcome outcome);
+
+    /// Has a reader thread run the job, and calls `then` in a later turn. Returns false, without
+    /// creating the job, if too many wait already.
+    boolean startRead(Supplier<Readers.Job> job, Consumer<Result> then);
 
     /// Whether somebody still waits for the request's answer.
     boolean isAwaited(Request request);

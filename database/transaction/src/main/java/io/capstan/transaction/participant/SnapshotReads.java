@@ -5,12 +5,15 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.PageRead;
@@ -47,7 +50,18 @@ final class SnapshotReads {
                     new Outcome.Refused(
                             ErrorCode.MALFORMED,
                             "the read begins outside its range; continue a scan only from its own pages"));
+        if (target instanceof RowsToRead.Part part && !staysWithinKeys(part))
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.MALFORMED,
+                            "the scan has ranges outside its keys; widen the keys"));
         return context.store().refusal(target);
+    }
+
+    /// Grants are checked against the keys.
+    private boolean staysWithinKeys(RowsToRead.Part part) {
+        return context.store().descriptor().partitioning() != Partitioning.RANGE
+                || KeyRanges.within(part.ranges(), part.keys()).equals(part.ranges());
     }
 
     /// `skipped`: the keys to leave out because others have locked them.
@@ -88,36 +102,61 @@ final class SnapshotReads {
             if (movesLeft-- > 0) time = HybridTime.max(time, context.store().appliedStamp());
             Optional<Attempt> blocker = preparedWriter(target, time);
             if (blocker.isPresent()) waiters.add(blocker.get(), request, this);
-            else context.answer(request, outcome());
+            else
+                obstacle()
+                        .or(this::readOrStart)
+                        .ifPresent(outcome -> context.answer(request, outcome));
         }
 
-        private Outcome outcome() {
+        private Optional<Outcome> obstacle() {
             ShardStore store = context.store();
             // The bounds may have changed while the read waited.
             Optional<Outcome> moved = store.refusal(target);
-            if (moved.isPresent()) return moved.get();
+            if (moved.isPresent()) return moved;
             if (store.hasPending())
-                return new Outcome.Refused(
-                        ErrorCode.DISK_STALLED,
-                        "the store of " + store.shard() + " is behind; try again");
+                return Optional.of(
+                        new Outcome.Refused(
+                                ErrorCode.DISK_STALLED,
+                                "the store of " + store.shard() + " is behind; try again"));
             if (!isReadable(time))
-                return new Outcome.Refused(
-                        ErrorCode.LEVEL_UNAVAILABLE,
-                        store.shard()
-                                + " no longer has the versions of "
-                                + time
-                                + "; use a shorter transaction, or a table with a longer version_age");
-            TransactionReader reader = store.readerAt(time);
+                return Optional.of(
+                        new Outcome.Refused(
+                                ErrorCode.LEVEL_UNAVAILABLE,
+                                store.shard()
+                                        + " no longer has the versions of "
+                                        + time
+                                        + "; use a shorter transaction, or a table with a longer version_age"));
+            return Optional.empty();
+        }
+
+        /// Empty if a reader thread has taken over.
+        private Optional<Outcome> readOrStart() {
+            TransactionReader reader = context.store().readerAt(time);
             return switch (target) {
-                case RowsToRead.Keys keys -> get(reader, keys.keys());
-                case RowsToRead.Page page -> scan(reader, page);
-                case RowsToRead.Recheck recheck ->
-                        answer(
-                                List.of(),
-                                Optional.empty(),
-                                List.of(),
-                                reader.firstChange(recheck.keys(), recheck.pages()).isPresent());
+                case RowsToRead.Keys keys -> Optional.of(get(reader, keys.keys()));
+                case RowsToRead.Page page -> Optional.of(scan(reader, page));
+                case RowsToRead.Part part -> start(part);
+                case RowsToRead.Recheck recheck -> Optional.of(recheck(reader, recheck));
             };
+        }
+
+        private Outcome recheck(TransactionReader reader, RowsToRead.Recheck earlier) {
+            boolean changed = reader.firstChange(earlier.keys(), earlier.pages()).isPresent();
+            return answer(List.of(), Optional.empty(), List.of(), changed);
+        }
+
+        private Optional<Outcome> start(RowsToRead.Part part) {
+            Outcome.Done granted = context.done(Result.WRITTEN, time);
+            if (context.startRead(
+                    () -> context.store().rows().partReader(part, time),
+                    result -> context.answer(request, granted.withResult(result))))
+                return Optional.empty();
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.OVERLOADED,
+                            "too many scans wait for the node of "
+                                    + context.store().shard()
+                                    + "; try again later"));
         }
 
         private Outcome get(TransactionReader reader, List<Bytes> keys) {
@@ -178,6 +217,13 @@ final class SnapshotReads {
             case RowsToRead.Keys keys -> prepared.writerOf(keys.keys(), time);
             case RowsToRead.Page page ->
                     prepared.writerIn(page.keys().from(), page.keys().until(), time);
+            case RowsToRead.Part part -> {
+                KeyRange keys =
+                        context.store().descriptor().partitioning() == Partitioning.RANGE
+                                ? part.span()
+                                : part.keys();
+                yield prepared.writerIn(keys.from(), keys.until(), time);
+            }
             case RowsToRead.Recheck recheck ->
                     prepared.writerOf(recheck.keys().stream().map(KeyRead::key).toList(), time)
                             .or(() ->

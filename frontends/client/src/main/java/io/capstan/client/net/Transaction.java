@@ -3,6 +3,7 @@ package io.capstan.client.net;
 import static io.capstan.client.net.CapstanClient.await;
 
 import io.capstan.client.transaction.LockedRows;
+import io.capstan.client.transaction.PendingPart;
 import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
 import io.capstan.client.transaction.SnapshotInUse;
@@ -12,9 +13,11 @@ import io.capstan.core.Internal;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
 import java.time.Duration;
@@ -127,6 +130,18 @@ public final class Transaction implements AutoCloseable {
     public CompletionStage<ScanPage> pageAsync(
             Table table, Bytes from, Bytes until, int limit, Bytes more) {
         return port.start(() -> core.scan(table.entry(), from, until, limit, more, false));
+    }
+
+    /// See [TransactionCore#startPart].
+    @Internal
+    public CompletionStage<PendingPart> startPartAsync(Table table, RowsToRead.Part part) {
+        return port.start(() -> core.startPart(table.entry(), part));
+    }
+
+    /// See [TransactionCore#takePart].
+    @Internal
+    public CompletionStage<Optional<TransactionResult.PartRead>> takePartAsync(PendingPart part) {
+        return port.start(() -> core.takePart(part));
     }
 
     /// Like [#page], and a commit that writes fails if the page has changed, at every isolation

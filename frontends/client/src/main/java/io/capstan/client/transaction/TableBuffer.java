@@ -6,6 +6,7 @@ import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
@@ -84,6 +85,16 @@ final class TableBuffer {
 
     List<Bytes> writtenKeys() {
         return writes.values().stream().map(Mutation::key).toList();
+    }
+
+    /// Whether it may have written a row with one of these keys and routing keys.
+    boolean hasWritesIn(KeyRange keys, KeyRange routingKeys) {
+        if (staged != null && staged.shown.overlaps(routingKeys)) return true;
+        for (Map.Entry<Bytes, Mutation> write : writes.tailMap(routingKeys.from()).entrySet()) {
+            if (!routingKeys.contains(write.getKey())) return false;
+            if (keys.contains(write.getValue().key())) return true;
+        }
+        return false;
     }
 
     /// The page with the transaction's own writes, cut to `limit` rows.

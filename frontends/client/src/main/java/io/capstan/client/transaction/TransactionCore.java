@@ -9,6 +9,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -237,6 +238,16 @@ public final class TransactionCore {
             TableBuffer table, RowsToRead.Page asked, boolean isRequired) {
         return reads.page(table, asked, lockingFrom(RUN_THAT_LOCKS_SCANS), isRequired)
                 .then(page -> staged.over(table, asked, page));
+    }
+
+    /// Asks for a part of a scan without waiting for it. Other steps may follow before it is taken.
+    public AsyncResult<PendingPart> startPart(TableEntry entry, RowsToRead.Part part) {
+        return readStep(false, () -> PendingPart.start(requests, reads, buffer.of(entry), part));
+    }
+
+    /// Empty if the part must be started again. If it is declined, [#scan] must read its range.
+    public AsyncResult<Optional<TransactionResult.PartRead>> takePart(PendingPart part) {
+        return readStep(false, () -> part.take(run >= RUN_THAT_LOCKS_SCANS));
     }
 
     private Optional<Locking> lockingFrom(int firstRun) {

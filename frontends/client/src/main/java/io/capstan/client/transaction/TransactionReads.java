@@ -101,6 +101,22 @@ final class TransactionReads {
         publishSnapshot();
     }
 
+    /// Announces a read as of the snapshot. False if a read must first choose that.
+    boolean useSnapshot() {
+        readsAtSnapshot = true;
+        publishSnapshot();
+        return hasSnapshot() && (snapshotUsedCommitWait || !usesCommitWait());
+    }
+
+    /// Whether a commit, or a move of the snapshot, may check the pages of scans.
+    boolean checksPages() {
+        return !isReadCommitted() || options.linearizable();
+    }
+
+    void remember(TableBuffer table, PageRead page) {
+        if (buffer.countRead()) table.pages.add(page);
+    }
+
     private void publishSnapshot() {
         if (readsAtSnapshot) inUse.set(snapshot);
     }

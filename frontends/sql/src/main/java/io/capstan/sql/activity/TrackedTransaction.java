@@ -3,9 +3,11 @@ package io.capstan.sql.activity;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.activity.LockGroup.Status;
 import io.capstan.sql.activity.SessionReport.Wait;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
@@ -180,6 +182,16 @@ final class TrackedTransaction implements KvTransaction {
     @Override
     public KvPage scanVerified(KvScan scan) {
         return read(() -> store.scanVerified(scan));
+    }
+
+    @Override
+    public boolean scansAtShards(String keyspace) {
+        return store.scansAtShards(keyspace);
+    }
+
+    @Override
+    public KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
+        return read(() -> store.startScan(keyspace, part));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
 import java.util.List;
 
@@ -19,8 +20,13 @@ public record Aggregate(
         implements Operator {
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        var groups = new GroupTable(this, execution.renewMemory(memorySlot), execution);
-        return groups.read(input.open(execution, ALL_ROWS));
+        MemoryBudget memory = execution.renewMemory(memorySlot);
+        Pushdown.Input rows = Pushdown.open(input, reduction(), execution, ALL_ROWS);
+        return new GroupTable(this, memory, execution, rows.partialStates()).read(rows.rows());
+    }
+
+    Reduction reduction() {
+        return new Reduction.Groups(keys, calls);
     }
 
     @Override

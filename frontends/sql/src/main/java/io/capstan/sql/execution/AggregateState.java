@@ -1,10 +1,13 @@
 package io.capstan.sql.execution;
 
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.function.Accumulator;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.spill.RowEncoding;
 import io.capstan.sql.spill.RowSorter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,18 @@ final class AggregateState {
         if (distinct == null || distinct.add(arguments, () -> withSortKeys(arguments))) {
             accept(withSortKeys(arguments));
         }
+    }
+
+    /// Adds the rows of a state that a shard has [written][#writePartial].
+    void merge(WireReader in) {
+        long before = accumulator.sizeBytes();
+        accumulator.merge(new RowEncoding().readRow(in, in.count()));
+        memory.adjust(accumulator.sizeBytes() - before);
+    }
+
+    void writePartial(WireWriter out) {
+        @Nullable Object[] partial = accumulator.partial();
+        new RowEncoding().writeRow(out.varint(partial.length), partial);
     }
 
     private @Nullable Object[] withSortKeys(@Nullable Object[] arguments) {

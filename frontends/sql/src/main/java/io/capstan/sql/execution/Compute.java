@@ -16,7 +16,11 @@ public record Compute(Operator input, List<Output> outputs) implements Operator 
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        Cursor rows = input.open(execution, demand);
+        return over(input.open(execution, demand), outputs, execution);
+    }
+
+    static Cursor over(Cursor rows, List<Output> outputs, Execution execution) {
+        if (outputs.isEmpty()) return rows;
         return () -> {
             if (!rows.next()) {
                 return false;

@@ -14,7 +14,8 @@ public record Distinct(Operator input, SlotList slots, List<Expression> keys, in
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         var first = new FirstOccurrences(keys, execution.renewMemory(memorySlot), execution);
-        Cursor rows = input.open(execution, Filter.withSpareRows(demand));
+        Cursor rows =
+                Pushdown.open(input, reduction(), execution, Filter.withSpareRows(demand)).rows();
         Supplier<@Nullable Object[]> current = () -> slots.save(execution);
         Cursor atOnce =
                 () -> {
@@ -24,6 +25,10 @@ public record Distinct(Operator input, SlotList slots, List<Expression> keys, in
                     return false;
                 };
         return atOnce.followedBy(() -> Cursor.over(first.rest(), slots, execution));
+    }
+
+    Reduction reduction() {
+        return new Reduction.FirstOfKeys(keys);
     }
 
     @Override

@@ -15,6 +15,8 @@ public record Filter(Operator input, List<Expression> conditions) implements Ope
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
+        Cursor pushed = Pushdown.cursorOf(this, execution, withSpareRows(demand));
+        if (pushed != null) return pushed;
         Cursor rows = input.open(execution, withSpareRows(demand));
         return () -> nextMatch(rows, conditions, execution);
     }

@@ -1,5 +1,8 @@
 package io.capstan.sql.execution;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
@@ -10,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The groups of one pass of an [Aggregate].
@@ -22,8 +26,12 @@ final class GroupTable {
     private final MemoryBudget owner;
     private final MemoryBudget memory;
     private final Execution execution;
+    private final Supplier<@Nullable Bytes> statesOfRow;
     private final Map<List<@Nullable Object>, Group> groups = new LinkedHashMap<>();
     private @Nullable HashSorter waiting;
+
+    /// At a shard, the states of the group that was returned last.
+    private @Nullable WireWriter partialStates;
 
     /// A full table takes rows of its groups until it has this size; 0 once it has reached it.
     private long ceilingBytes;
@@ -39,24 +47,50 @@ final class GroupTable {
                 states.add(new AggregateState(call, share, execution));
         }
 
-        void add() {
-            for (AggregateState state : states) state.add();
+        /// Adds the row that is in the slots, or the rows that it stands for.
+        void add(@Nullable Bytes partial) {
+            if (partial == null) {
+                for (int i = 0; i < states.size(); i++) states.get(i).add();
+                return;
+            }
+            var in = new WireReader(partial);
+            for (AggregateState state : states) state.merge(in);
         }
 
         void finish() {
             execution.step();
             plan.slots().load(execution, firstRow);
-            for (int i = 0; i < states.size(); i++)
-                execution.set(plan.calls().get(i).slot(), states.get(i).result());
+            if (partialStates != null) partialStates.clear();
+            for (int i = 0; i < states.size(); i++) {
+                if (partialStates != null) states.get(i).writePartial(partialStates);
+                else execution.set(plan.calls().get(i).slot(), states.get(i).result());
+            }
             share.releaseAll();
         }
     }
 
-    GroupTable(Aggregate plan, MemoryBudget owner, Execution execution) {
+    /// `statesOfRow`: see [TableScan#partialStates].
+    GroupTable(
+            Aggregate plan,
+            MemoryBudget owner,
+            Execution execution,
+            Supplier<@Nullable Bytes> statesOfRow) {
+        this.statesOfRow = statesOfRow;
         this.plan = plan;
         this.owner = owner;
         this.execution = execution;
         memory = owner.newShare();
+    }
+
+    /// For a shard: the groups have [#partialStates] in place of results.
+    Cursor readPartially(Cursor rows) {
+        partialStates = new WireWriter();
+        return read(rows);
+    }
+
+    /// Valid until the next group.
+    Bytes partialStates() {
+        return Objects.requireNonNull(partialStates).view(0);
     }
 
     /// Reads all rows, and returns their groups.
@@ -64,7 +98,7 @@ final class GroupTable {
         if (plan.keys().isEmpty()) {
             var only = new Group();
             groups.put(List.of(), only);
-            while (rows.next()) only.add();
+            while (rows.next()) only.add(statesOfRow.get());
             return finish(groups);
         }
         while (rows.next()) add();
@@ -80,13 +114,13 @@ final class GroupTable {
             ceilingBytes = memory.reservedBytes() + memory.reservedBytes() / 8;
         }
         if (waiting == null) {
-            groups.computeIfAbsent(key, _ -> new Group()).add();
+            groups.computeIfAbsent(key, _ -> new Group()).add(statesOfRow.get());
             return;
         }
         if (memory.reservedBytes() > ceilingBytes) ceilingBytes = 0;
         Group group = ceilingBytes == 0 ? null : groups.get(key);
-        if (group != null) group.add();
-        else waiting.add(key, plan.slots().save(execution));
+        if (group != null) group.add(statesOfRow.get());
+        else waiting.add(key, HashSorter.appended(plan.slots().save(execution), statesOfRow.get()));
     }
 
     private List<@Nullable Object> currentKey() {
@@ -109,8 +143,12 @@ final class GroupTable {
 
     private Map<List<@Nullable Object>, Group> readBatch(HashSorter.Batches batches) {
         Map<List<@Nullable Object>, Group> batch = new LinkedHashMap<>();
-        Cursor rows = Cursor.over(batches::nextRow, plan.slots(), execution);
-        while (rows.next()) batch.computeIfAbsent(currentKey(), this::takeGroup).add();
+        for (var row = batches.nextRow(); row != null; row = batches.nextRow()) {
+            execution.step();
+            plan.slots().load(execution, row);
+            batch.computeIfAbsent(currentKey(), this::takeGroup)
+                    .add((Bytes) row[plan.slots().size()]);
+        }
         return batch;
     }
 

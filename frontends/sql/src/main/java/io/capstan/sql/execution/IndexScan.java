@@ -4,10 +4,13 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
+import io.capstan.sql.relation.ScanPages;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Scans one range of an ordered index for each combination of the `prefix` values. The rows come
@@ -21,40 +24,33 @@ public record IndexScan(
         @Nullable Bound lower,
         @Nullable Bound upper,
         List<Expression> conditions)
-        implements Operator {
+        implements Operator, Pushdown.TableSource {
     /// One end of the range of the column after the prefix.
     public record Bound(Expression value, boolean inclusive) {}
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
+        return Objects.requireNonNull(Pushdown.cursorOf(this, execution, demand));
+    }
+
+    @Override
+    public Supplier<@Nullable ScanPages> ranges(Execution execution, int demand) {
         IndexRange.Bound from = evaluate(lower, execution);
         IndexRange.Bound to = evaluate(upper, execution);
         if ((lower != null && from == null)
                 || (upper != null && to == null)
                 || isInverted(from, to)) {
-            return Cursor.EMPTY;
+            return () -> null;
         }
         var prefixes = new KeyCombinations(index, prefix, execution);
         TableReader reader = table.reader(execution);
-        return new Cursor() {
-            private Cursor range = Cursor.EMPTY;
-
-            @Override
-            public boolean next() {
-                while (!Filter.nextMatch(range, conditions, execution)) {
-                    @Nullable Object[] values = prefixes.next();
-                    if (values == null) {
-                        return false;
-                    }
-                    var keys = new IndexRange(Arrays.asList(values), from, to);
-                    range =
-                            Cursor.over(
-                                    reader.scan(index, keys, table.used(), demand),
-                                    table.slots(),
-                                    execution);
-                }
-                return true;
+        return () -> {
+            @Nullable Object[] values = prefixes.next();
+            if (values == null) {
+                return null;
             }
+            var keys = new IndexRange(Arrays.asList(values), from, to);
+            return reader.pages(index, List.of(keys), table.used(), demand);
         };
     }
 

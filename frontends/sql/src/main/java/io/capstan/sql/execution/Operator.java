@@ -16,7 +16,11 @@ public interface Operator {
     /// Starts a pass over the rows. `demand` is how many the caller expects to read; it sizes reads
     /// and batches, and is no limit.
     default Cursor open(Execution execution, int demand) {
-        Cursor cursor = newCursor(execution, demand);
+        return counted(newCursor(execution, demand), execution);
+    }
+
+    /// Lets EXPLAIN ANALYZE take the rows of this cursor for the operator's.
+    default Cursor counted(Cursor cursor, Execution execution) {
         ExecutionStatistics statistics = execution.statistics();
         if (statistics == null) {
             return cursor;

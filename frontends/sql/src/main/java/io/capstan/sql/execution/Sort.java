@@ -27,9 +27,13 @@ public record Sort(
                         wanted,
                         execution.renewMemory(memorySlot));
         List<Expression> keys = Ordering.values(order);
-        Cursor unsorted = input.open(execution, ALL_ROWS);
+        Cursor unsorted = Pushdown.open(input, reduction(wanted), execution, ALL_ROWS).rows();
         while (unsorted.next()) sorter.add(slots.save(execution, keys));
         return sorter.sorted();
+    }
+
+    Reduction reduction(int wanted) {
+        return new Reduction.Top(order, wanted);
     }
 
     @Override

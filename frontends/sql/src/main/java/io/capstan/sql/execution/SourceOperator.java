@@ -14,8 +14,7 @@ public sealed interface SourceOperator extends Operator {
     record OfTable(TableColumns table) implements SourceOperator {
         @Override
         public Cursor newCursor(Execution execution, int demand) {
-            return Cursor.over(
-                    table.reader(execution).scan(table.used(), demand), table.slots(), execution);
+            return RangesOfTable.whole(table).newCursor(execution, demand);
         }
 
         @Override

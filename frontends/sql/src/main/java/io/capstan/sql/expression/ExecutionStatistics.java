@@ -29,6 +29,10 @@ public final class ExecutionStatistics {
             rows++;
         }
 
+        public void countRows(int count) {
+            rows += count;
+        }
+
         /// As in PostgreSQL, the rows are an average per loop.
         public String summary() {
             return loops == 0

@@ -19,6 +19,15 @@ public final class Accumulator {
         if (!call.skips(arguments)) state.add(new Arguments(call, context, arguments));
     }
 
+    /// Adds the rows of a [partial state][AggregateState#partial].
+    public void merge(@Nullable Object[] partial) {
+        state.merge(new Arguments(call, context, partial));
+    }
+
+    public @Nullable Object[] partial() {
+        return state.partial();
+    }
+
     /// The result for the rows so far. More rows may follow.
     public @Nullable Object result() {
         return state.result();

@@ -58,6 +58,14 @@ public final class FunctionCatalog {
         throw unresolved("function", best.isEmpty(), " " + call, "");
     }
 
+    /// The function or operator that takes arguments of these types, if there is exactly one.
+    public Optional<ResolvedCall> find(String name, List<SqlType> arguments) {
+        List<FunctionDefinition> best = Overloads.best(overloads(name), arguments, arguments);
+        return best.size() == 1
+                ? Optional.of(TypeBinding.resolve(best.getFirst(), arguments))
+                : Optional.empty();
+    }
+
     public ResolvedCall operator(String symbol, SqlType left, SqlType right) {
         List<SqlType> operands = List.of(left, right);
         List<SqlType> assumed =

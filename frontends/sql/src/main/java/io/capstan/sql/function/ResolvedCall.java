@@ -92,6 +92,12 @@ public record ResolvedCall(
         }
     }
 
+    /// See [AggregateState#isMergeable].
+    public boolean isMergeable() {
+        return definition.body() instanceof FunctionBody.Aggregate body
+                && body.start().isMergeable();
+    }
+
     public Accumulator newAccumulator(FunctionContext context) {
         return new Accumulator(this, context, ((FunctionBody.Aggregate) definition.body()).start());
     }

@@ -2,6 +2,7 @@ package io.capstan.sql.relation;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A relation with rows of its own.
 public non-sealed interface BaseTable extends Relation {
@@ -17,6 +18,16 @@ public non-sealed interface BaseTable extends Relation {
 
     default long estimatedRows() {
         return DEFAULT_ESTIMATED_ROWS;
+    }
+
+    /// Whether its shards can run programs on its rows.
+    default boolean acceptsPrograms() {
+        return false;
+    }
+
+    /// The value of this column in the rows that are older than the column.
+    default @Nullable Object missingValue(int position) {
+        return null;
     }
 
     default Optional<Index> primaryIndex() {

@@ -1,5 +1,6 @@
 package io.capstan.sql.relation;
 
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// its conditions again.
 public record IndexRange(
         List<@Nullable Object> prefix, @Nullable Bound lower, @Nullable Bound upper) {
+    public static final IndexRange ALL = new IndexRange(Collections.emptyList(), null, null);
+
     /// One end of the range.
     public record Bound(Object value, boolean inclusive) {}
 }

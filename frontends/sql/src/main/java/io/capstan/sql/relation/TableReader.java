@@ -15,7 +15,18 @@ public interface TableReader {
     RowCursor scan(BitSet columns, int expectedRows);
 
     /// The rows in a range of an ordered index, in the order of the index.
-    RowCursor scan(Index index, IndexRange range, BitSet columns, int expectedRows);
+    default RowCursor scan(Index index, IndexRange range, BitSet columns, int expectedRows) {
+        return pages(index, List.of(range), columns, expectedRows).rows();
+    }
+
+    /// The rows in any of the ranges, each once and in the order of the index. A round trip serves
+    /// hundreds of ranges.
+    default RowCursor scan(Index index, List<IndexRange> ranges, BitSet columns) {
+        return pages(index, ranges, columns, Integer.MAX_VALUE).rows();
+    }
+
+    /// The same, for a caller with a program. Only that of a primary index is used.
+    ScanPages pages(Index index, List<IndexRange> ranges, BitSet columns, int expectedRows);
 
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);

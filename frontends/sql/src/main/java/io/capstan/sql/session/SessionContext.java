@@ -22,6 +22,7 @@ import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
@@ -301,6 +302,11 @@ final class SessionContext implements WriteContext, PlanningContext {
     @Override
     public FunctionContext functions() {
         return values;
+    }
+
+    @Override
+    public PushdownMode pushdown() {
+        return settings.parsed().pushdown();
     }
 
     @Override

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes values without knowing their types, for the temporary file of one statement. Decoding
-/// gives the same value, down to the scale of a number and the sign of a zero.
-final class RowEncoding {
+/// Encodes values without knowing their types, for the temporary file of one statement and for the
+/// partial aggregates that shards return. So add kinds only at the end. Decoding gives the same
+/// value, down to the scale of a number and the sign of a zero.
+public final class RowEncoding {
     private enum Kind {
         NULL,
         SHORT_INTEGER,
@@ -47,11 +48,11 @@ final class RowEncoding {
     private final List<List<SqlType.Field>> recordTypes = new ArrayList<>();
 
     /// The last value comes first, so that [#read] finds a key that was appended to the row.
-    void writeRow(WireWriter out, @Nullable Object[] row) {
+    public void writeRow(WireWriter out, @Nullable Object[] row) {
         for (int i = row.length - 1; i >= 0; i--) write(out, row[i]);
     }
 
-    @Nullable Object[] readRow(WireReader in, int width) {
+    public @Nullable Object[] readRow(WireReader in, int width) {
         @Nullable Object[] row = new @Nullable Object[width];
         for (int i = width - 1; i >= 0; i--) row[i] = read(in);
         return row;
@@ -91,7 +92,7 @@ final class RowEncoding {
         }
     }
 
-    @SuppressWarnings("EnumOrdinal") // The bytes do not outlive the process.
+    @SuppressWarnings("EnumOrdinal") // New kinds come last.
     private static WireWriter begin(WireWriter out, Kind kind) {
         return out.u8(kind.ordinal());
     }

@@ -1,7 +1,9 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,16 @@ public interface KvTransaction {
     /// Like [#scan], and the commit verifies the page at every isolation level, as it does under
     /// SERIALIZABLE. Foreign keys need this to prove that no row refers to a deleted key.
     KvPage scanVerified(KvScan scan);
+
+    /// Whether [#startScan] works. The continuations of its pages are then routing keys.
+    default boolean scansAtShards(String keyspace) {
+        return false;
+    }
+
+    /// Has a shard read a part of a scan, and does not wait for it. See [RangeScan].
+    default KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
+        throw Invariant.violation("keyspace %s has only pages", keyspace);
+    }
 
     /// Locks the keys, present or absent, and returns their newest values in the same order. Waits
     /// for conflicting locks.

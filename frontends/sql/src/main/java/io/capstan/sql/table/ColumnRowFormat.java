@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A reader skips numbers that it does not know, and uses a column's missing value if its number is
 /// absent. So adding or dropping a column rewrites no row.
 final class ColumnRowFormat implements RowFormat {
-    private static final int FORMAT = 1;
+    private static final int FORMAT = ValueEncoding.ROW_FORMAT;
 
     private final TableDefinition table;
     private final @Nullable KeyFormat primaryKey;

@@ -1,7 +1,6 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.RequestLimits;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.IndexDefinition;
@@ -26,13 +25,11 @@ public record KeyFormat(int storageId, List<IndexDefinition.Part> parts, List<Sq
 
         /// The first page. Bounds that are longer than any key are widened.
         public KvScan scan(TableDefinition table, int expectedRows) {
-            int longest = RequestLimits.MAX_KEY_BYTES;
-            return new KvScan(
+            return KvScan.widened(
                     table.storage().keyspace().name(),
-                    from.slice(0, Math.min(from.length(), longest)),
-                    to.length() > longest ? to.slice(0, longest).prefixEnd() : to,
-                    Math.clamp(expectedRows, 1, KvCursor.MAX_PAGE_ROWS),
-                    null);
+                    from,
+                    to,
+                    Math.clamp(expectedRows, 1, KvCursor.MAX_PAGE_ROWS));
         }
     }
 

@@ -10,6 +10,8 @@ import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -128,7 +130,23 @@ public final class StoredTable implements BaseTable {
                 this,
                 ((TableContext) context).transaction().rows(definition),
                 fetchSize,
-                context.memory());
+                context.memory(),
+                ((TableContext) context).pushdown());
+    }
+
+    @Override
+    public boolean acceptsPrograms() {
+        Keyspace keyspace = definition.storage().keyspace();
+        return format instanceof ColumnRowFormat
+                && keyspace.transactional()
+                && !KeyspaceNames.isDirectory(keyspace.name());
+    }
+
+    @Override
+    public @Nullable Object missingValue(int position) {
+        return position < definition.columns().size()
+                ? definition.columns().get(position).missingValue()
+                : null;
     }
 
     public TableDefinition definition() {

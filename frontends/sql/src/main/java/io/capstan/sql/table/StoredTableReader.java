@@ -2,6 +2,8 @@ package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.transaction.KeyRanges;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
@@ -9,12 +11,14 @@ import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.relation.ScanPages;
 import io.capstan.sql.relation.TableReader;
-import io.capstan.sql.store.BackwardCursor;
-import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.store.RangeScan;
+import io.capstan.sql.store.ScanProgram;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,39 +33,81 @@ import org.jspecify.annotations.Nullable;
 /// Reads the rows of a stored table. A secondary index costs one more round trip per page, which
 /// fetches the rows that the entries point to.
 record StoredTableReader(
-        StoredTable table, RowStore store, FetchSize fetchSize, StatementMemory memory)
+        StoredTable table,
+        RowStore store,
+        FetchSize fetchSize,
+        StatementMemory memory,
+        PushdownMode pushdown)
         implements TableReader {
-    private static final IndexRange EVERYTHING = new IndexRange(new ArrayList<>(), null, null);
+    /// A statement has one part of a scan on its way for each such share of the node's free memory.
+    private static final long FREE_BYTES_PER_PART = 16 << 20;
 
     @Override
     public RowCursor scan(BitSet columns, int expectedRows) {
-        return scan(table.indexes().getFirst(), EVERYTHING, columns, expectedRows);
+        return scan(table.indexes().getFirst(), IndexRange.ALL, columns, expectedRows);
     }
 
     @Override
-    public RowCursor scan(Index index, IndexRange range, BitSet columns, int expectedRows) {
-        KeyFormat.Span span =
-                index.primary() ? table.format().span(range) : table.keyFormat(index).span(range);
-        KvScan scan = span.scan(table.definition(), expectedRows);
-        Supplier<List<KvPage.Entry>> pages =
-                index.backward()
-                        ? new BackwardCursor(store::scan, scan)::nextPage
-                        : new KvCursor(store::scan, scan)::nextPage;
-        Deque<KvPage.Entry> fetched = new ArrayDeque<>();
-        Deque<KvPage.Entry> page = index.primary() ? fetched : new ArrayDeque<>();
+    public ScanPages pages(Index index, List<IndexRange> ranges, BitSet columns, int expectedRows) {
+        RangeScan scan = entries(index, ranges, expectedRows);
+        return program ->
+                switch (nextCharged(scan, index.primary() ? program : () -> ScanProgram.NONE)) {
+                    case null -> null;
+                    case RangeScan.Output(Bytes bytes) -> new ScanPages.Output(bytes);
+                    case RangeScan.Entries(List<KvPage.Entry> page) ->
+                            new ScanPages.Rows(decoded(index, page, columns));
+                };
+    }
+
+    /// The entries of an index, or the rows if it is the primary one.
+    private RangeScan entries(Index index, List<IndexRange> ranges, int expectedRows) {
+        List<KeyRange> keys = new ArrayList<>();
+        for (IndexRange range : ranges) {
+            KeyFormat.Span span =
+                    index.primary()
+                            ? table.format().span(range)
+                            : table.keyFormat(index).span(range);
+            KvScan scan = span.scan(table.definition(), expectedRows);
+            if (scan.to().isEmpty() || scan.from().compareTo(scan.to()) < 0)
+                keys.add(new KeyRange(scan.from(), scan.to()));
+        }
+        int openParts =
+                Math.clamp(memory.freeBytes() / FREE_BYTES_PER_PART, 1, RangeScan.MAX_OPEN_PARTS);
+        return new RangeScan(
+                store,
+                new RangeScan.Request(
+                        table.definition().storage().keyspace(),
+                        KeyRanges.union(keys),
+                        index.backward(),
+                        expectedRows,
+                        openParts,
+                        pushdown));
+    }
+
+    /// The answers that are on their way are taken to be as large as this one.
+    private RangeScan.@Nullable Result nextCharged(RangeScan scan, Supplier<ScanProgram> program) {
+        RangeScan.Result result = scan.next(program);
+        long bytes =
+                switch (result) {
+                    case null -> 0;
+                    case RangeScan.Output(Bytes output) -> output.length();
+                    case RangeScan.Entries(List<KvPage.Entry> page) -> FetchSize.sizeBytes(page);
+                };
+        memory.chargePeak(bytes * (1 + scan.openParts()));
+        return result;
+    }
+
+    private RowCursor decoded(Index index, List<KvPage.Entry> entries, BitSet columns) {
+        Deque<KvPage.Entry> page = new ArrayDeque<>(entries);
+        Deque<KvPage.Entry> fetched = index.primary() ? page : new ArrayDeque<>();
         return () -> {
             while (fetched.isEmpty()) {
-                if (page.isEmpty() && !page.addAll(charged(pages.get()))) return null;
-                if (!index.primary()) fetched.addAll(rowsOf(nextEntries(page)));
+                if (page.isEmpty()) return null;
+                fetched.addAll(rowsOf(nextEntries(page)));
             }
             KvPage.Entry row = fetched.removeFirst();
             return table.format().decode(row.key(), row.value(), columns);
         };
-    }
-
-    private List<KvPage.Entry> charged(List<KvPage.Entry> page) {
-        memory.chargePeak(FetchSize.sizeBytes(page));
-        return page;
     }
 
     private List<KvPage.Entry> nextEntries(Deque<KvPage.Entry> page) {

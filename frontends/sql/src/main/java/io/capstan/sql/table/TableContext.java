@@ -2,6 +2,7 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.List;
@@ -12,6 +13,8 @@ public interface TableContext extends StatementContext {
     SqlTransaction transaction();
 
     Sequences sequences();
+
+    PushdownMode pushdown();
 
     /// The names of the transaction's present catalog.
     CatalogNamespace names();

@@ -20,6 +20,11 @@ public final class Cast {
         return Typmods.apply(target, conversion.function().apply(value, context), explicit);
     }
 
+    /// Whether it may cut characters off.
+    public boolean isExplicit() {
+        return explicit;
+    }
+
     /// Whether every value stays the same object, with the same order and encodings.
     public boolean keepsValue() {
         return conversion.keepsValue() && target.typmod() < 0;

@@ -46,6 +46,11 @@ final class Typmods {
         return typmod;
     }
 
+    /// Whether fitting a value to it takes no more memory than for a modifier that SQL can name.
+    static boolean isHarmless(TypeKind kind, int typmod) {
+        return kind != TypeKind.BPCHAR || typmod - OFFSET <= MAX_CHARACTERS;
+    }
+
     static String format(TypeKind kind, int typmod) {
         if (typmod < 0) return kind == TypeKind.BPCHAR ? kind.typeName : kind.displayName;
         return switch (kind) {

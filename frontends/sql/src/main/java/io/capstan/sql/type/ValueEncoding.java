@@ -21,11 +21,18 @@ import org.jspecify.annotations.Nullable;
 /// by the content. So a reader can skip a value without knowing its type. Integers of all widths
 /// encode alike, and so do all kinds of text.
 public final class ValueEncoding {
+    /// The first byte of a stored row. The number and the value of each column follow.
+    public static final int ROW_FORMAT = 1;
+
     /// In the place of a `numeric`'s scale plus one: a double follows.
     private static final int NOT_FINITE = 0;
 
     /// The first byte of a `jsonb`: its text follows. Other values are left for other layouts.
     private static final int JSON_AS_TEXT = 1;
+
+    /// A byte holds more than two digits.
+    private static final int MAX_NUMERIC_BYTES =
+            (Numerics.MAX_INTEGER_DIGITS + Numerics.MAX_SCALE) / 2;
 
     private ValueEncoding() {}
 
@@ -41,6 +48,18 @@ public final class ValueEncoding {
     public static @Nullable Object read(WireReader in, SqlType type) {
         int header = in.varintAsInt();
         return header == 0 ? null : decode(type, in.raw(header - 1));
+    }
+
+    /// Decodes the content between these positions. The most common types need no slice.
+    public static Object decode(SqlType type, Bytes bytes, int from, int until) {
+        Representation representation = type.representation();
+        if (representation == Representation.LONG) return decodeLong(bytes, from, until);
+        if (representation == Representation.DECIMAL && until - from <= 1 + Long.BYTES) {
+            int header = bytes.at(from);
+            if (header > NOT_FINITE)
+                return BigDecimal.valueOf(decodeLong(bytes, from + 1, until), header - 1);
+        }
+        return decode(type, bytes.slice(from, until));
     }
 
     public static void skip(WireReader in) {
@@ -97,11 +116,14 @@ public final class ValueEncoding {
     }
 
     private static long decodeLong(Bytes content) {
-        if (content.length() > Long.BYTES)
+        return decodeLong(content, 0, content.length());
+    }
+
+    private static long decodeLong(Bytes bytes, int from, int until) {
+        if (until - from > Long.BYTES)
             throw new MalformedDataException("an integer has more than eight bytes");
-        long value = content.isEmpty() ? 0 : content.at(0);
-        for (int i = 1; i < content.length(); i++)
-            value = (value << Byte.SIZE) | (content.at(i) & 0xff);
+        long value = from == until ? 0 : bytes.at(from);
+        for (int i = from + 1; i < until; i++) value = (value << Byte.SIZE) | (bytes.at(i) & 0xff);
         return value;
     }
 
@@ -120,6 +142,8 @@ public final class ValueEncoding {
         int header = in.varintAsInt();
         if (header == NOT_FINITE) return Double.longBitsToDouble(in.i64());
         Bytes unscaled = in.raw(in.remaining());
+        if (header - 1 > Numerics.MAX_SCALE || unscaled.length() > MAX_NUMERIC_BYTES)
+            throw new MalformedDataException("a numeric has too many digits");
         if (unscaled.length() <= Long.BYTES)
             return BigDecimal.valueOf(decodeLong(unscaled), header - 1);
         return new BigDecimal(new BigInteger(unscaled.toArray()), header - 1);

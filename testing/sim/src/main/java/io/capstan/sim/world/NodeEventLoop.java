@@ -5,6 +5,7 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.Result;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.WakingPort;
 import io.capstan.sim.clock.SimClock;
@@ -102,6 +103,10 @@ final class NodeEventLoop implements DeviceCompletions {
     @Override
     public void flushed(long ticket) {
         notifyHost(to -> to.flushed(ticket));
+    }
+
+    void readFinished(long ticket, Result result) {
+        notifyHost(to -> to.readFinished(ticket, result));
     }
 
     private void notifyHost(Consumer<Host> told) {

@@ -176,6 +176,8 @@ public final class SimNode implements Endpoint {
                         network(newProcess),
                         disks,
                         disks.store(),
+                        new SimReaders(
+                                world, newProcess, newLoop, random.stream("readers" + incarnation)),
                         clock(newProcess),
                         chance::nextLong);
         boolean up = newProcess.execute(() -> recover(newProcess, newLoop, ports));

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Locality;
+import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
@@ -56,6 +57,7 @@ public final class World {
     private BooleanSupplier clientsWaiting = () -> true;
     private ProgramVersions program = ProgramVersions.WITHOUT_RAISING;
     private IntFunction<Locality> localityOfPlace = _ -> Locality.NONE;
+    private RowProgramRunner rowPrograms = RowProgramRunner.NONE;
     private boolean clientsFollowPlaces;
     private int nestingDepth;
     private int generation;
@@ -104,6 +106,15 @@ public final class World {
     /// Call it before nodes start.
     public void setLocalities(IntFunction<Locality> ofPlace) {
         localityOfPlace = ofPlace;
+    }
+
+    /// The nodes run the programs of scans with this from now on.
+    public void runRowProgramsWith(RowProgramRunner runner) {
+        rowPrograms = runner;
+    }
+
+    RowProgramRunner rowPrograms() {
+        return rowPrograms;
     }
 
     ProgramVersions program() {

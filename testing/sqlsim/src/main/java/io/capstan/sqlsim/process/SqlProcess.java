@@ -16,6 +16,7 @@ import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.store.WaitLimit;
@@ -70,6 +71,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         this.node = node;
         this.place = place;
         incarnation = node.incarnation();
+        world.runRowProgramsWith(ScanProgramRunner.INSTANCE);
         port =
                 random.chance(FRAMES_CHANCE)
                         ? Optional.empty()

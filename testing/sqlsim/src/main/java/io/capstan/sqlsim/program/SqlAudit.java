@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A read-only transaction that checks laws in one snapshot. Its findings count if it commits.
 public final class SqlAudit {
@@ -50,7 +51,46 @@ public final class SqlAudit {
                 indexed.size() == all.size() && indexed.containsAll(all),
                 ViolationCollector.INDEX,
                 () -> table + " has the rows " + all + ", but its index leads to " + indexed);
+        checkWorkAtShards(table, List.copyOf(rows.keySet()));
         return rows;
+    }
+
+    /// What the shards compute must follow from the rows of the same snapshot.
+    private void checkWorkAtShards(String table, List<Long> ids) {
+        switch (attempt.run.random().below(4)) {
+            case 0 ->
+                    requireNumbers(
+                            "SELECT id FROM " + table + " ORDER BY id DESC LIMIT 100000",
+                            ids.reversed());
+            case 1 ->
+                    requireNumbers(
+                            "SELECT coalesce(sum(id), 0) FROM " + table + " WHERE id % 3 > 0",
+                            List.of(
+                                    ids.stream()
+                                            .filter(id -> id % 3 > 0)
+                                            .mapToLong(id -> id)
+                                            .sum()));
+            case 2 ->
+                    requireNumbers(
+                            "SELECT count(*) FROM " + table + " GROUP BY id % 2 ORDER BY 1",
+                            Stream.of(0, 1)
+                                    .map(rest -> ids.stream().filter(id -> id % 2 == rest).count())
+                                    .filter(count -> count > 0)
+                                    .sorted()
+                                    .toList());
+            default ->
+                    requireNumbers(
+                            "SELECT id FROM " + table + " ORDER BY -id LIMIT 3",
+                            ids.reversed().stream().limit(3).toList());
+        }
+    }
+
+    private void requireNumbers(String query, List<Long> expected) {
+        List<Long> found = attempt.execute(query).numbers();
+        require(
+                found.equals(expected),
+                ViolationCollector.LOST_WRITE,
+                () -> query + " gives " + found + ", but the rows give " + expected);
     }
 
     /// Lets the engine compare all indexes, hidden ones too, and all constraints with the rows.

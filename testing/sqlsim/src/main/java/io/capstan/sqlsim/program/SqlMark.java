@@ -22,5 +22,6 @@ public enum SqlMark implements CoverageMark {
     TABLE_RELOADED,
     RESTORED,
     DATABASE_SWAPPED,
+    COUNTED_AT_SHARDS,
     AUDITED
 }

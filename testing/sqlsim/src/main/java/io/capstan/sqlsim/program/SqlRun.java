@@ -20,6 +20,9 @@ public final class SqlRun {
 
     private static final double SESSIONS_THAT_STAGE = 0.7;
 
+    /// The tables are so small that the others read nearly all of them as one ordinary page.
+    private static final double SESSIONS_THAT_ALWAYS_PUSH = 0.4;
+
     private final ExternalWorkload.Run run;
     private final Isolation isolation;
     private final Randomness random;
@@ -91,6 +94,9 @@ public final class SqlRun {
             connection.execute("SET capstan.commit = '3pc'");
         if (stages && random.chance(SESSIONS_THAT_STAGE))
             connection.execute("SET capstan.staging_threshold = " + random.between(1, 5));
+
+        if (random.chance(SESSIONS_THAT_ALWAYS_PUSH))
+            connection.execute("SET capstan.pushdown = 'always'");
         if (random.chance(SESSIONS_WITH_TIMEOUT))
             connection.execute(
                     "SET "

@@ -66,6 +66,21 @@ public final class BackgroundPriorities {
         }
     }
 
+    /// The same for the calling thread.
+    public static void lowerThisThread() {
+        if (!Files.isDirectory(THREADS)) return;
+        try {
+            int nice = Math.min(MAX_NICE, statField(PROCESS, NICE_FIELD) + ADDED_NICE);
+            schedule(Path.of("/proc/thread-self").toRealPath(), nice);
+        } catch (Throwable e) {
+            System.getLogger("capstan.store")
+                    .log(
+                            System.Logger.Level.DEBUG,
+                            "a thread keeps its priority: {0}",
+                            e.getMessage());
+        }
+    }
+
     /// Empty if the thread has ended.
     private static String nameOf(Path thread) {
         try {

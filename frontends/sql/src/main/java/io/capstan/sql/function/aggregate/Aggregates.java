@@ -7,6 +7,7 @@ import io.capstan.sql.type.Values;
 import io.capstan.sql.type.number.Floats;
 import io.capstan.sql.type.number.Numerics;
 import io.capstan.sql.type.time.Interval;
+import org.jspecify.annotations.Nullable;
 
 /// Registers the aggregate functions. All but `count` give NULL for no rows.
 public final class Aggregates {
@@ -22,6 +23,21 @@ public final class Aggregates {
         @Override
         public Object result() {
             return count;
+        }
+
+        @Override
+        public boolean isMergeable() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Object[] partial() {
+            return new Object[] {count};
+        }
+
+        @Override
+        public void merge(Arguments partial) {
+            count += partial.int8(0);
         }
     }
 
@@ -76,9 +92,12 @@ public final class Aggregates {
                         (sum, a) -> Numerics.add(Numerics.of(sum), Numerics.of(a.number(0))));
         FoldingAggregate<Number> floats =
                 FoldingAggregate.of(
-                        Number.class, (sum, a) -> Floats.add(sum.doubleValue(), a.float8(0)));
+                                Number.class,
+                                (sum, a) -> Floats.add(sum.doubleValue(), a.float8(0)))
+                        .inRowOrder();
         FoldingAggregate<Interval> intervals =
-                FoldingAggregate.of(Interval.class, (sum, a) -> sum.plus(a.interval(0)));
+                FoldingAggregate.of(Interval.class, (sum, a) -> sum.plus(a.interval(0)))
+                        .inRowOrder();
         registry.forTypes("int2", "int4")
                 .aggregate(
                         "sum(T) int8",
@@ -87,7 +106,8 @@ public final class Aggregates {
                 .aggregate("sum(T) numeric", exact.finishedBy((sum, _) -> Numerics.of(sum)));
         registry.aggregate(
                 "sum(float4) float4",
-                FoldingAggregate.of(Float.class, (sum, a) -> Floats.toFloat(sum + a.float8(0))));
+                FoldingAggregate.of(Float.class, (sum, a) -> Floats.toFloat(sum + a.float8(0)))
+                        .inRowOrder());
         registry.aggregate("sum(float8) float8", floats);
         registry.aggregate("sum(interval) interval", intervals);
         registry.forTypes("int2", "int4", "int8", "numeric")

@@ -75,6 +75,24 @@ final class Variances {
         }
 
         @Override
+        public boolean isMergeable() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Object[] partial() {
+            return new Object[] {count, sum, squares, finite};
+        }
+
+        @Override
+        public void merge(Arguments partial) {
+            count += partial.int8(0);
+            sum = sum.add((BigDecimal) partial.number(1));
+            squares = squares.add((BigDecimal) partial.number(2));
+            finite &= partial.bool(3);
+        }
+
+        @Override
         public long sizeBytes() {
             return Values.sizeBytes(sum) + Values.sizeBytes(squares);
         }

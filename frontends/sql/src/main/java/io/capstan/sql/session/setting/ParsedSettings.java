@@ -1,6 +1,7 @@
 package io.capstan.sql.session.setting;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.type.time.TimeZones;
 import java.time.ZoneId;
 import java.util.List;
@@ -16,6 +17,7 @@ public record ParsedSettings(
         boolean isoIntervals,
         List<String> searchPath,
         @Nullable Consistency level,
+        PushdownMode pushdown,
         long statementMemoryBytes,
         int stagingRows,
         long statementTimeoutMillis,
@@ -35,6 +37,7 @@ public record ParsedSettings(
                         values.apply(Setting.SEARCH_PATH),
                         values.apply(Setting.SESSION_AUTHORIZATION)),
                 SettingType.level(values.apply(Setting.CONSISTENCY)).orElse(null),
+                PushdownMode.valueOf(values.apply(Setting.PUSHDOWN).toUpperCase(Locale.ROOT)),
                 (long)
                                 Amount.STATEMENT_MEMORY.parse(
                                         Setting.STATEMENT_MEMORY,

@@ -37,6 +37,11 @@ public enum Setting implements SettingDefinition {
             "100000",
             SettingType.STAGING_ROWS,
             "The writes from which on a statement stages them at the shards; 0 for never."),
+    PUSHDOWN(
+            "capstan.pushdown",
+            "on",
+            oneOf("on", "off", "always"),
+            "Whether filters and aggregates run at the shards."),
     STATEMENT_MEMORY(
             "capstan.statement_memory",
             "64MB",

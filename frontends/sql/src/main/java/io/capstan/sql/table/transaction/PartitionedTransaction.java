@@ -3,7 +3,9 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
@@ -38,6 +40,17 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     @Override
     public KvPage scan(KvScan scan) {
         return PartitionedScan.read(scan, store::scan);
+    }
+
+    /// In a directory table the keys of other indexes lie between those of the scan.
+    @Override
+    public boolean scansAtShards(String keyspace) {
+        return !KeyspaceNames.isDirectory(keyspace) && store.scansAtShards(keyspace);
+    }
+
+    @Override
+    public KvPendingPart startScan(String keyspace, RowsToRead.Part part) {
+        return store.startScan(keyspace, part);
     }
 
     @Override

@@ -4,14 +4,13 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ScanSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One keyspace as a statement uses it, inside or outside a transaction.
-public interface RowStore extends WriteTarget {
+public interface RowStore extends WriteTarget, ScanSource {
     List<@Nullable Bytes> getAll(List<Bytes> keys);
-
-    KvPage scan(KvScan scan);
 
     /// A scan whose result must still be the same at the commit.
     KvPage scanVerified(KvScan scan);

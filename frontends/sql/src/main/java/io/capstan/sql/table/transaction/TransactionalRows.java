@@ -1,10 +1,12 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
@@ -30,6 +32,16 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     @Override
     public KvPage scan(KvScan scan) {
         return transaction.read(store -> store.scan(scan));
+    }
+
+    @Override
+    public boolean scansAtShards() {
+        return transaction.store().scansAtShards(keyspace());
+    }
+
+    @Override
+    public KvPendingPart startScan(RowsToRead.Part part) {
+        return transaction.read(store -> store.startScan(keyspace(), part));
     }
 
     @Override

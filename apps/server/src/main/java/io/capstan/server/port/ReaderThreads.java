@@ -1,0 +1,85 @@
+package io.capstan.server.port;
+
+import io.capstan.core.catalog.Job;
+import io.capstan.core.port.Readers;
+import io.capstan.core.port.RowProgramRunner;
+import io.capstan.core.request.Result;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// The port [Readers] on a pool of threads, one for each core.
+///
+/// Jobs start in the order in which they would end if each had a thread at once. So the first part
+/// of a scan overtakes the long parts of others, but none waits for ever. The node limits their
+/// number.
+public final class ReaderThreads implements Readers, AutoCloseable {
+    /// A part of this many rows takes some milliseconds, and its round trip a tenth of one.
+    private static final int MAX_PART_ROWS = 32_768;
+
+    private static final long NANOS_PER_ROW = 1_000;
+
+    /// Gets the results, on the reader's thread.
+    @FunctionalInterface
+    public interface Listener {
+        void readFinished(long ticket, Result result);
+    }
+
+    private record Task(long dueNanos, Runnable work) implements Runnable, Comparable<Task> {
+        @Override
+        public void run() {
+            work.run();
+        }
+
+        @Override
+        public int compareTo(Task other) {
+            return Long.signum(dueNanos - other.dueNanos);
+        }
+    }
+
+    private final RowProgramRunner programs;
+    private final Listener listener;
+    private final ThreadPoolExecutor pool;
+
+    /// Each thread runs `onStart` first.
+    public ReaderThreads(RowProgramRunner programs, Runnable onStart, Listener listener) {
+        this.programs = programs;
+        this.listener = listener;
+        int threads = Runtime.getRuntime().availableProcessors();
+        pool =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        0,
+                        TimeUnit.SECONDS,
+                        new PriorityBlockingQueue<>(),
+                        work ->
+                                Thread.ofPlatform()
+                                        .name("capstan-reader")
+                                        .daemon()
+                                        .unstarted(() -> {
+                                            onStart.run();
+                                            work.run();
+                                        }));
+    }
+
+    @Override
+    public void start(long ticket, Job job) {
+        long dueNanos =
+                System.nanoTime() + Math.min(job.maxExamined(), MAX_PART_ROWS) * NANOS_PER_ROW;
+        pool.execute(
+                new Task(
+                        dueNanos,
+                        () ->
+                                listener.readFinished(
+                                        ticket,
+                                        job.run(programs, MAX_PART_ROWS, System::nanoTime))));
+    }
+
+    /// Waits for the running jobs. The store closes the snapshots of the others.
+    @Override
+    public void close() {
+        pool.getQueue().clear();
+        pool.close();
+    }
+}

@@ -1,0 +1,78 @@
+package io.capstan.client.transaction;
+
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult.PartRead;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
+import java.util.Optional;
+
+/// A part of a scan that a transaction has asked for ahead of its need. Any number can be on their
+/// way. One counts as read only when it is taken, and only if it still is what a read would give.
+public final class PendingPart {
+    private final TransactionReads reads;
+    private final TableBuffer table;
+    private final RowsToRead.Part part;
+    private final HybridTime time;
+    private final AsyncResult<Outcome> answer;
+
+    private PendingPart(
+            TransactionRequests requests,
+            TransactionReads reads,
+            TableBuffer table,
+            RowsToRead.Part part) {
+        this.reads = reads;
+        this.table = table;
+        this.part = part;
+        time = reads.snapshot();
+        answer =
+                requests.read(
+                        table.table.id(),
+                        new TransactionQuery.Read(part, ReadTime.exactly(time), Optional.empty()));
+    }
+
+    /// Without a snapshot, it first reads one row to get one.
+    static AsyncResult<PendingPart> start(
+            TransactionRequests requests,
+            TransactionReads reads,
+            TableBuffer table,
+            RowsToRead.Part part) {
+        AsyncResult<?> snapshot =
+                reads.useSnapshot()
+                        ? AsyncResult.done()
+                        : reads.page(
+                                table,
+                                new RowsToRead.Page(part.keys(), part.span().from(), 1),
+                                Optional.empty(),
+                                false);
+        RowsToRead.Part asked = reads.checksPages() ? part.checked() : part;
+        return snapshot.map(unused -> new PendingPart(requests, reads, table, asked));
+    }
+
+    /// Empty if the snapshot has moved since the start. `needsLocks`: only pages can lock a shard.
+    AsyncResult<Optional<PartRead>> take(boolean needsLocks) {
+        if (!reads.useSnapshot() || !reads.snapshot().equals(time))
+            return AsyncResult.of(Optional.empty());
+        return answer.map(outcome ->
+                Optional.of(
+                        needsLocks || isTooEarly(outcome)
+                                ? PartRead.declined(part.keys(), part.span())
+                                : accept((PartRead) reads.done(outcome).result())));
+    }
+
+    private static boolean isTooEarly(Outcome outcome) {
+        return outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.INCOMPATIBLE_VERSION;
+    }
+
+    /// The shard knows nothing of the transaction's own writes. Pages include them.
+    private PartRead accept(PartRead found) {
+        KeyRange covered = found.page().routingKeys();
+        if (table.hasWritesIn(part.keys(), covered)) return PartRead.declined(part.keys(), covered);
+        if (part.isChecked() && !found.isDeclined()) reads.remember(table, found.page());
+        return found;
+    }
+}

@@ -1,0 +1,132 @@
+package io.capstan.sql.execution;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.relation.ScanPages;
+import io.capstan.sql.store.ScanProgram;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One pass over the rows of a table that meet some conditions. Each page either comes as it is
+/// stored and is checked here, or is the output of a program that has checked it at its shard.
+///
+/// The program is made only once the scan has turned out to be long.
+final class TableScan implements Cursor {
+    /// A reduction ends if it has kept more than half of this many rows of a part.
+    private static final int MIN_JUDGED_ROWS = 1_024;
+
+    private final Pushdown plan;
+    private final Execution execution;
+    private final Supplier<@Nullable ScanPages> ranges;
+    private final Supplier<ScanProgram> programs = this::scanProgram;
+    private @Nullable ScanPages pages;
+    private RowCursor rows = () -> null;
+    private @Nullable ProgramOutput output;
+    private @Nullable RowProgram program;
+    private @Nullable ScanProgram encoded;
+    private List<Expression> remainingConditions = List.of();
+
+    /// `ranges` gives the pages of one range after the other, and then null.
+    TableScan(Pushdown plan, Supplier<@Nullable ScanPages> ranges, Execution execution) {
+        this.plan = plan;
+        this.ranges = ranges;
+        this.execution = execution;
+    }
+
+    @Override
+    public boolean next() {
+        do {
+            if (output == null ? nextStoredRow() : nextOutputRow(output)) return true;
+        } while (nextPage());
+        return false;
+    }
+
+    /// If the last row stands for a group of rows, the partial states of their aggregates.
+    @Nullable Bytes partialStates() {
+        return output == null ? null : output.states();
+    }
+
+    private boolean nextStoredRow() {
+        for (var row = rows.next(); row != null; row = rows.next()) {
+            execution.step();
+            plan.table().slots().load(execution, row);
+            if (Filter.allHold(plan.conditions(), execution)) return true;
+        }
+        return false;
+    }
+
+    private boolean nextOutputRow(ProgramOutput from) {
+        while (from.next(execution)) {
+            execution.step();
+            if (Filter.allHold(remainingConditions, execution)) return true;
+        }
+        return false;
+    }
+
+    private boolean nextPage() {
+        ScanPages.Page page = pages == null ? null : pages.next(programs);
+        while (page == null) {
+            pages = ranges.get();
+            if (pages == null) return false;
+            page = pages.next(programs);
+        }
+        output = null;
+        switch (page) {
+            case ScanPages.Rows stored -> rows = stored.rows();
+            case ScanPages.Output(Bytes bytes) -> begin(bytes, Objects.requireNonNull(program));
+        }
+        return true;
+    }
+
+    /// Parts arrive too quickly for a wait to notice a cancel request, and may have no row at all.
+    private void begin(Bytes bytes, RowProgram sent) {
+        execution.functions().checkInterrupt();
+        var begun = new ProgramOutput(bytes, sent.columns());
+        output = begun;
+        plan.countUnsentRows(execution, begun.matches - begun.results);
+        boolean isUseless = begun.results >= MIN_JUDGED_ROWS && begun.results > begun.matches / 2;
+        if (isUseless && !(sent.reduction() instanceof Reduction.None)) use(sent.onlyFiltering());
+    }
+
+    private ScanProgram scanProgram() {
+        if (encoded == null && plan.table().table().acceptsPrograms()) use(plan.program());
+        return Objects.requireNonNullElse(encoded, ScanProgram.NONE);
+    }
+
+    /// Parts that are on their way have the earlier program. It has the same columns and
+    /// conditions.
+    private void use(RowProgram next) {
+        program = next;
+        remainingConditions =
+                plan.conditions().subList(next.conditions().size(), plan.conditions().size());
+        boolean needsOrder =
+                encoded != null
+                        ? encoded.needsOrder()
+                        : !(next.reduction() instanceof Reduction.Groups);
+        encoded = new ScanProgram(encode(next), needsOrder);
+    }
+
+    /// If a constant such as `1 / 0` fails, the rows come without a program: perhaps none needs it.
+    private Bytes encode(RowProgram next) {
+        try {
+            Bytes code = RowProgramCodec.encode(next, execution);
+            return code.length() <= RowsToRead.Part.MAX_PROGRAM_BYTES ? code : Bytes.EMPTY;
+        } catch (SqlException failure) {
+            if (!isAboutData(failure)) throw failure;
+            return Bytes.EMPTY;
+        }
+    }
+
+    private static boolean isAboutData(SqlException failure) {
+        return failure.state().code().startsWith("22")
+                || failure.state() == SqlState.CARDINALITY_VIOLATION
+                || failure.state() == SqlState.PROGRAM_LIMIT_EXCEEDED;
+    }
+}
