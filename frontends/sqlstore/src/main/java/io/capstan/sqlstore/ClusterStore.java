@@ -13,6 +13,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
@@ -145,6 +146,11 @@ public final class ClusterStore implements KvDatabase {
                 ? GuaranteeCard.systemGroupLine(
                         all, SystemGroupGrowth.await(client, policy.replicas()))
                 : "";
+    }
+
+    @Override
+    public void require(Feature feature, String what) {
+        keyspaces.run(() -> client.requireActive(feature, what));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.server.security.Caller;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.LockGroup;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.SessionReport.Origin;
@@ -45,12 +46,39 @@ final class SessionMessages {
     static String encode(NodeSessions.Report report) {
         WireWriter out = new WireWriter().varint(report.sessions().size());
         for (SessionReport session : report.sessions()) write(session, out);
-        return text(out.bool(report.lacksLocks()));
+        out.bool(report.lacksLocks());
+        // Earlier releases stop reading here.
+        for (SessionReport session : report.sessions()) write(session.work(), out);
+        return text(out);
     }
 
     static NodeSessions.Report decodeReport(String body) {
         WireReader in = reader(body);
-        return new NodeSessions.Report(list(in, SessionMessages::readSession), in.bool());
+        List<SessionReport> sessions = list(in, SessionMessages::readSession);
+        boolean lacksLocks = in.bool();
+        if (in.remaining() > 0)
+            sessions.replaceAll(session -> session.with(session.locks(), readWork(in)));
+        return new NodeSessions.Report(sessions, lacksLocks);
+    }
+
+    private static void write(SessionReport.Work work, WireWriter out) {
+        out.varint(work.writtenTableOids().size());
+        work.writtenTableOids().forEach(out::i32);
+        CommandProgress.Report command = work.command();
+        out.bool(command != null);
+        if (command == null) return;
+        out.text(command.command()).i32(command.tableOid()).i32(command.indexOid());
+        out.text(command.phase()).i64(command.done()).i64(command.total()).i64(command.detail());
+    }
+
+    private static SessionReport.Work readWork(WireReader in) {
+        return new SessionReport.Work(
+                list(in, WireReader::i32),
+                in.bool()
+                        ? new CommandProgress.Report(
+                                in.text(), in.i32(), in.i32(), in.text(), in.i64(), in.i64(),
+                                in.i64())
+                        : null);
     }
 
     private static void write(SessionReport session, WireWriter out) {
@@ -90,7 +118,8 @@ final class SessionMessages {
                 SessionReport.Wait.valueOf(in.text()),
                 in.i64(),
                 list(in, SessionMessages::readLocks),
-                list(in, SessionMessages::readTableLock));
+                list(in, SessionMessages::readTableLock),
+                SessionReport.Work.NONE);
     }
 
     private static TableLocks.Entry readTableLock(WireReader in) {

@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.security.Caller;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.LockGroup;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.syntax.TableLockMode;
@@ -68,7 +69,11 @@ class SessionPagesTest {
                         SessionReport.Wait.RELATION_LOCK,
                         7,
                         List.of(rows),
-                        List.of(new TableLocks.Entry(9, TableLockMode.SHARE, false)));
+                        List.of(new TableLocks.Entry(9, TableLockMode.SHARE, false)),
+                        new SessionReport.Work(
+                                List.of(10),
+                                new CommandProgress.Report(
+                                        "REINDEX", 10, 11, "initializing", 12, 13, 14)));
         var report = new NodeSessions.Report(List.of(session), true);
         assertThat(SessionMessages.decodeReport(SessionMessages.encode(report))).isEqualTo(report);
     }

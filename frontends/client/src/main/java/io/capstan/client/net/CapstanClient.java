@@ -458,6 +458,12 @@ public final class CapstanClient implements AutoCloseable {
         };
     }
 
+    /// Refuses with `CAP-1602` unless the cluster uses the feature.
+    @Internal
+    public void requireActive(Feature feature, String what) {
+        new FeatureCheck(this, feature).requireActive(what);
+    }
+
     /// What time the cluster has, which this machine's clock need not know.
     HybridTime clusterTime() {
         return connection.clusterTime();

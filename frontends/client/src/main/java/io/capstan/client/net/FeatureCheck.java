@@ -27,6 +27,11 @@ record FeatureCheck(CapstanClient client, Feature feature) {
         if (!isUnderstood()) throw tooEarly(what);
     }
 
+    /// Throws unless [#isActive].
+    void requireActive(String what) {
+        if (!isActive(ReadOptions.DEFAULT)) throw tooEarly(what);
+    }
+
     /// Like [#require].
     CompletionStage<Void> requireAsync(String what) {
         return client.systemTable()

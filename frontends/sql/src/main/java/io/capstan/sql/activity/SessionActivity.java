@@ -30,11 +30,13 @@ public final class SessionActivity {
     private final OpenSessionRequest request;
     private final LongSupplier unixMicros;
     private final long startMicros;
+    private final CommandProgress commandProgress = new CommandProgress();
     private volatile Progress progress;
     private volatile String application = "";
     private volatile @Nullable Call call;
     private volatile List<TrackedTransaction> transactions = List.of();
     private volatile Supplier<List<TableLocks.Entry>> tableLocks = List::of;
+    private volatile Supplier<List<Integer>> writtenTables = List::of;
     private volatile boolean cancelled;
     private volatile boolean terminated;
 
@@ -69,6 +71,11 @@ public final class SessionActivity {
 
     public void follow(TableLocks locks) {
         tableLocks = locks::entries;
+        writtenTables = locks::writtenOids;
+    }
+
+    public CommandProgress commandProgress() {
+        return commandProgress;
     }
 
     public void setApplication(String name) {
@@ -192,7 +199,8 @@ public final class SessionActivity {
                 running.kind(),
                 running.startMicros(),
                 locks,
-                tableLocks.get());
+                tableLocks.get(),
+                new SessionReport.Work(writtenTables.get(), commandProgress.report()));
     }
 
     private static Progress withoutPassword(Progress progress) {

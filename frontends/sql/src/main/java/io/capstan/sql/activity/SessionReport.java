@@ -2,6 +2,7 @@ package io.capstan.sql.activity;
 
 import io.capstan.sql.table.transaction.TableLocks;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One session at one moment. Times are Unix microseconds by its node's clock, or 0 for none.
 ///
@@ -17,7 +18,15 @@ public record SessionReport(
         Wait waitsFor,
         long waitStartMicros,
         List<LockGroup> locks,
-        List<TableLocks.Entry> tableLocks) {
+        List<TableLocks.Entry> tableLocks,
+        Work work) {
+
+    /// What nodes of earlier releases do not report.
+    ///
+    /// @param writtenTableOids of its latest transaction, which may have ended
+    public record Work(List<Integer> writtenTableOids, CommandProgress.@Nullable Report command) {
+        public static final Work NONE = new Work(List.of(), null);
+    }
 
     /// The session's node, and its client. An unknown address is empty, an unknown port 0.
     public record Origin(String node, String clientAddress, int clientPort) {
@@ -54,6 +63,10 @@ public record SessionReport(
     }
 
     public SessionReport withoutLocks() {
+        return with(List.of(), work);
+    }
+
+    public SessionReport with(List<LockGroup> otherLocks, Work otherWork) {
         return new SessionReport(
                 processId,
                 origin,
@@ -64,7 +77,8 @@ public record SessionReport(
                 progress,
                 waitsFor,
                 waitStartMicros,
-                List.of(),
-                tableLocks);
+                otherLocks,
+                tableLocks,
+                otherWork);
     }
 }

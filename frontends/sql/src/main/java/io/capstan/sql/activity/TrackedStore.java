@@ -3,6 +3,7 @@ package io.capstan.sql.activity;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
@@ -48,6 +49,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public KvShards shards() {
         return store.shards();
+    }
+
+    @Override
+    public void require(Feature feature, String what) {
+        store.require(feature, what);
     }
 
     @Override

@@ -19,6 +19,7 @@ final class CopyInput {
     private byte[] piece = new byte[0];
     private int position;
     private int rowBytes;
+    private long bytesBeforePiece;
     private boolean ended;
 
     CopyInput(SqlClient client) {
@@ -27,6 +28,10 @@ final class CopyInput {
 
     static SqlException malformed(String message) {
         return new SqlException(SqlState.BAD_COPY_FILE_FORMAT, message);
+    }
+
+    long bytesRead() {
+        return bytesBeforePiece + position;
     }
 
     void beginRow() {
@@ -74,6 +79,7 @@ final class CopyInput {
         Bytes next = ended ? null : client.readCopyData();
         ended = next == null;
         if (next == null) return false;
+        bytesBeforePiece += piece.length;
         piece = next.toArray();
         position = 0;
         return true;

@@ -64,6 +64,10 @@ public final class CopyReader {
         return row;
     }
 
+    public long bytesRead() {
+        return in.bytesRead();
+    }
+
     /// Where the last row came from, as the context of an error.
     public String location() {
         return "COPY " + table + ", line " + line;

@@ -20,6 +20,7 @@ public final class CopyWriter {
     private final RowFormat format;
     private final boolean binary;
     private final WireWriter out = new WireWriter();
+    private long bytesSent;
 
     private CopyWriter(
             CopyOptions options,
@@ -78,7 +79,12 @@ public final class CopyWriter {
                 : Bytes.utf8(TextFormat.format(type, value, context));
     }
 
+    public long bytesSent() {
+        return bytesSent;
+    }
+
     private void send() {
+        bytesSent += out.size();
         client.writeCopyData(out.bytes());
         out.clear();
     }

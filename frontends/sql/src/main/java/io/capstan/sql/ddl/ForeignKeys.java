@@ -132,6 +132,7 @@ record ForeignKeys(SchemaEdit edit) {
         List<Integer> wanted = columns.stream().sorted().toList();
         for (IndexDefinition index : parent.indexes()) {
             if (index.isUnique()
+                    && index.isValid()
                     && index.isSimple()
                     && index.columns().stream().distinct().sorted().toList().equals(wanted)
                     && index.parts().size() == wanted.size()) return index;

@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -18,6 +19,7 @@ import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
+import java.util.Optional;
 
 /// CREATE INDEX, and the rules for all index keys.
 record Indexes(SchemaEdit edit) {
@@ -27,7 +29,8 @@ record Indexes(SchemaEdit edit) {
     private static final List<String> OPERATOR_CLASSES =
             List.of("text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops");
 
-    void create(Ddl.CreateIndex create) {
+    /// Empty if IF NOT EXISTS has found the name.
+    Optional<SqlCatalog.TableIndex> create(Ddl.CreateIndex create) {
         refuseUnsupported(create);
         TableDefinition table = edit.requireTable(create.table());
         requirePartCount(create.elements().size());
@@ -48,21 +51,23 @@ record Indexes(SchemaEdit edit) {
                                         "predicate"));
         String name =
                 create.name() != null ? create.name() : generatedName(table, create.elements());
-        if (!edit.claimName(table.schemaOid(), name, create.ifNotExists())) return;
+        if (!edit.claimName(table.schemaOid(), name, create.ifNotExists())) return Optional.empty();
         var kind = create.unique() ? IndexDefinition.Kind.UNIQUE : IndexDefinition.Kind.PLAIN;
         int oid = edit.newId();
         new StorageOptions(edit).setOnIndex(oid, create.options());
-        edit.put(
-                table.with(
-                        new IndexDefinition(
-                                oid,
-                                name,
-                                kind,
-                                0,
-                                newStorageId(table, parts),
-                                parts,
-                                predicate,
-                                !create.nullsNotDistinct())));
+        var index =
+                new IndexDefinition(
+                        oid,
+                        name,
+                        kind,
+                        0,
+                        newStorageId(table, parts),
+                        parts,
+                        predicate,
+                        !create.nullsNotDistinct());
+        if (create.concurrently()) return Optional.of(edit.addOnline(table, index));
+        edit.put(table.with(index));
+        return Optional.of(new SqlCatalog.TableIndex(table, index));
     }
 
     int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
@@ -94,11 +99,6 @@ record Indexes(SchemaEdit edit) {
         if (!create.method().equals("btree"))
             throw SqlException.unsupported("index method \"" + create.method() + "\"");
         if (!create.include().isEmpty()) throw SqlException.unsupported("CREATE INDEX ... INCLUDE");
-        if (create.concurrently())
-            throw SqlException.unsupported("CREATE INDEX CONCURRENTLY")
-                    .withHint(
-                            "Without CONCURRENTLY, writers of the table wait while the index is"
-                                    + " built.");
     }
 
     private static IndexDefinition.Part part(

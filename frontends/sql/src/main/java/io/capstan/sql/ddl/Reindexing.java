@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
@@ -13,51 +14,79 @@ import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// REINDEX builds indexes anew from the rows, in new storage, and never reads the old entries.
 /// Readers use the old index until the commit; writers of the table wait.
 record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
     void run() {
+        if (statement.kind() == Ddl.ObjectKind.INDEX) rebuildIndex(namedIndex());
+        else for (TableDefinition table : namedTables()) rebuild(table, _ -> true);
+        edit.markStorageCurrent();
+    }
+
+    /// The indexes that CONCURRENTLY rebuilds: not primary keys, whose entries are the rows, and
+    /// not the hidden ones.
+    List<SqlCatalog.TableIndex> concurrentTargets() {
+        if (statement.kind() == Ddl.ObjectKind.INDEX)
+            return Stream.of(namedIndex()).filter(found -> !found.index().isPrimary()).toList();
+        List<SqlCatalog.TableIndex> targets = new ArrayList<>();
+        for (TableDefinition table : namedTables())
+            for (IndexDefinition index : table.indexes()) {
+                if (!index.isValid()) warnOfInvalid(table, index);
+                else if (!index.isPrimary()) targets.add(new SqlCatalog.TableIndex(table, index));
+            }
+        return targets;
+    }
+
+    private void warnOfInvalid(TableDefinition table, IndexDefinition index) {
+        edit.notice(
+                Notice.warning(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        SqlErrors.format(
+                                "cannot reindex invalid index \"%s.%s\" concurrently, skipping",
+                                edit.catalog().schema(table.schemaOid()).name(), index.name())));
+    }
+
+    private List<TableDefinition> namedTables() {
         QualifiedName name = statement.name();
-        switch (statement.kind()) {
-            case INDEX -> rebuildIndex(name);
-            case TABLE, VIEW, SEQUENCE -> rebuild(edit.requireTable(name), _ -> true);
+        return switch (statement.kind()) {
+            case INDEX, TABLE, VIEW, SEQUENCE -> List.of(edit.requireTable(name));
             case SCHEMA -> {
                 int schema = new Schemas(edit).find(name.name(), false).orElseThrow().oid();
-                rebuildTables(table -> table.schemaOid() == schema);
+                yield edit.catalog().tables().stream()
+                        .filter(table -> table.schemaOid() == schema)
+                        .toList();
             }
             case DATABASE -> {
                 if (!name.name().isEmpty() && !name.name().equals(edit.database().name()))
                     throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "can only reindex the currently open database");
-                rebuildTables(_ -> true);
+                yield edit.catalog().tables();
             }
-        }
-        edit.markStorageCurrent();
+        };
+    }
+
+    private SqlCatalog.TableIndex namedIndex() {
+        QualifiedName name = statement.name();
+        if (edit.find(name).isPresent()) throw SchemaEdit.wrongKind(name, Ddl.ObjectKind.INDEX);
+        return edit.context()
+                .names()
+                .findIndex(name)
+                .orElseThrow(() ->
+                        edit.inMissingSchema(name)
+                                .orElse(CatalogNamespace.undefinedRelation(name)));
     }
 
     /// The entries of a primary key are the rows. Only its copy for foreign keys can be rebuilt.
-    private void rebuildIndex(QualifiedName name) {
-        if (edit.find(name).isPresent()) throw SchemaEdit.wrongKind(name, Ddl.ObjectKind.INDEX);
-        SqlCatalog.TableIndex found =
-                edit.context()
-                        .names()
-                        .findIndex(name)
-                        .orElseThrow(() ->
-                                edit.inMissingSchema(name)
-                                        .orElse(CatalogNamespace.undefinedRelation(name)));
+    private void rebuildIndex(SqlCatalog.TableIndex found) {
         rebuild(
                 found.table(),
                 index ->
                         found.index().isPrimary()
                                 ? index.kind() == IndexDefinition.Kind.REFERENCED
                                 : index.oid() == found.index().oid());
-    }
-
-    private void rebuildTables(Predicate<TableDefinition> chosen) {
-        for (TableDefinition table : edit.catalog().tables())
-            if (chosen.test(table)) rebuild(table, _ -> true);
     }
 
     private void rebuild(TableDefinition old, Predicate<IndexDefinition> chosen) {
@@ -72,7 +101,11 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         edit.requireNoDeferredChecks(old, "REINDEX");
         edit.put(table);
         edit.change().excludeWriters(old);
-        new TableBuilder(edit.context(), table).rebuildIndexes(storageIds);
+        var builder = new TableBuilder(edit.context(), table);
+        var _ =
+                edit.context()
+                        .progress()
+                        .show("REINDEX", table.oid(), 0, () -> builder.rebuildIndexes(storageIds));
         if (statement.verbose())
             edit.notice(Notice.of("table \"" + table.name() + "\" was reindexed"));
     }

@@ -82,6 +82,28 @@ final class SchemaEdit {
         context.transaction().editCatalog(catalog().with(entry));
     }
 
+    /// Changes the states of a table's indexes as one of the [OnlineSteps].
+    void putOnline(TableDefinition changed) {
+        TableDefinition old = table(changed.oid());
+        OnlineSteps.requireNoEarlierWriters(context, old);
+        change.keepWriters(old);
+        context.transaction().dependOn(old);
+        put(changed);
+    }
+
+    SqlCatalog.TableIndex addOnline(TableDefinition table, IndexDefinition index) {
+        context.progress().nameIndex(table.oid(), index.oid());
+        putOnline(table.with(index.with(IndexDefinition.State.READY)));
+        return new SqlCatalog.TableIndex(table, index);
+    }
+
+    /// Runs an edit only for its errors and notices.
+    void tryOut(Runnable edit) {
+        SqlCatalog before = catalog();
+        edit.run();
+        context.transaction().editCatalog(before);
+    }
+
     void remove(int oid) {
         access.requireForRemoval(namesBefore, oid);
         context.transaction().editCatalog(catalog().without(oid));

@@ -13,6 +13,7 @@ import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the stored rows match the edited catalog: rewrites tables, builds new indexes, and checks
@@ -71,9 +72,21 @@ final class StorageUpdate {
         List<Integer> newIndexes = new ArrayList<>(table.storageIds());
         newIndexes.removeAll(old.storageIds());
         if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
+        if (edit.change().keepsWriters(table.oid())) {
+            new TableBuilder(context, table).rebuildIndexes(newIndexes);
+            return;
+        }
         edit.change().excludeWriters(old);
-        new TableBuilder(context, table)
-                .fill(context.writable(table).stored().scanAll(context), newIndexes);
+        fill(table, context.writable(table).stored().scanAll(context), newIndexes);
+    }
+
+    /// A rewrite shows its progress like an index build.
+    private void fill(TableDefinition table, RowCursor rows, List<Integer> storageIds) {
+        Supplier<Long> work = () -> new TableBuilder(context, table).fill(rows, storageIds);
+        var _ =
+                storageIds.isEmpty()
+                        ? work.get()
+                        : context.progress().show("CREATE INDEX", table.oid(), 0, work);
     }
 
     private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {
@@ -118,7 +131,7 @@ final class StorageUpdate {
                     rules.complete(row);
                     return row;
                 };
-        new TableBuilder(context, table).fill(newRows, table.storageIds());
+        fill(table, newRows, table.storageIds());
     }
 
     private void validateForeignKeys(TableDefinition old, TableDefinition table) {

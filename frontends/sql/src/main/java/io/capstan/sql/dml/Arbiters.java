@@ -34,7 +34,9 @@ final class Arbiters {
 
     static List<IndexDefinition> of(Dml.OnConflict clause, TableDefinition table, RowScope scope) {
         List<IndexDefinition> unique =
-                table.indexes().stream().filter(IndexDefinition::isUnique).toList();
+                table.indexes().stream()
+                        .filter(index -> index.isUnique() && index.isMaintained())
+                        .toList();
         if (clause.constraint() != null) return List.of(named(clause.constraint(), table));
         if (clause.target().isEmpty()) return unique;
         Set<String> keys = new TreeSet<>();
@@ -64,7 +66,7 @@ final class Arbiters {
     private static List<IndexDefinition> matching(
             TableDefinition table, Set<String> keys, Expression condition, RowScope scope) {
         return table.indexes().stream()
-                .filter(IndexDefinition::isUnique)
+                .filter(index -> index.isUnique() && index.isValid())
                 .filter(index ->
                         keysOf(index, table, scope).equals(keys) && covers(index, condition, scope))
                 .toList();

@@ -1,6 +1,7 @@
 package io.capstan.sql.dml;
 
 import io.capstan.core.access.Privilege;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.copy.CopyOptions;
@@ -26,6 +27,7 @@ public final class CopyIn {
     private final List<Integer> positions = new ArrayList<>();
     private final List<ResultColumn> columns = new ArrayList<>();
     private final CopyOptions options;
+    private long rowsRead;
 
     /// Does everything that may have to be repeated, because the client sends its data only once.
     public CopyIn(Command.CopyFrom copy, WriteContext context) {
@@ -75,6 +77,11 @@ public final class CopyIn {
 
     /// Returns the number of rows.
     public long run(SqlClient client) {
+        return context.progress()
+                .show(CommandProgress.COPY_FROM, table.stored().oid(), 0, () -> load(client));
+    }
+
+    private long load(SqlClient client) {
         CopyReader reader =
                 CopyReader.open(
                         options, table.stored().name(), columns, client, context.functions());
@@ -88,6 +95,7 @@ public final class CopyIn {
     private @Nullable Object @Nullable [] nextRow(CopyReader reader, RowRules rules) {
         @Nullable Object[] values = reader.next();
         if (values == null) return null;
+        context.progress().update(++rowsRead, reader.bytesRead());
         @Nullable Object[] row = rules.newRow();
         for (int i = 0; i < values.length; i++) row[positions.get(i)] = values[i];
         rules.complete(row);

@@ -17,18 +17,17 @@ final class ObjectGrammar {
     static Statement drop(Tokens in) {
         in.expect("drop");
         ObjectKind kind = kind(in, "DROP");
-        if (kind == ObjectKind.INDEX) {
-            in.refuse("concurrently", "DROP INDEX CONCURRENTLY");
-        }
+        boolean concurrently = kind == ObjectKind.INDEX && in.accept("concurrently");
         boolean ifExists = ifExists(in);
         if (kind != ObjectKind.DATABASE) {
-            return new Ddl.Drop(kind, in.list(_ -> name(in, kind)), ifExists, cascade(in));
+            return new Ddl.Drop(
+                    kind, in.list(_ -> name(in, kind)), ifExists, cascade(in), concurrently);
         }
         QualifiedName name = name(in, kind);
         if (in.atAny("with", "(")) {
             throw in.unsupported("DROP DATABASE with options");
         }
-        return new Ddl.Drop(kind, List.of(name), ifExists, false);
+        return new Ddl.Drop(kind, List.of(name), ifExists, false, false);
     }
 
     static Statement truncate(Tokens in) {

@@ -8,6 +8,8 @@ import io.capstan.sql.syntax.Statement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// CHECK, which PostgreSQL lacks, and REINDEX.
 final class RepairGrammar {
@@ -17,7 +19,7 @@ final class RepairGrammar {
         if (!List.of("database", "table", "(").contains(in.following().syntax()))
             throw in.syntaxError();
         in.expect("check");
-        boolean verbose = verbose(in, "CHECK");
+        boolean verbose = switchedOn(in, "CHECK", List.of("verbose")).contains("verbose");
         if (in.accept("database")) return new Command.Check(List.of(), verbose);
         in.expect("table");
         return new Command.Check(in.list(NameGrammar::qualified), verbose);
@@ -25,29 +27,32 @@ final class RepairGrammar {
 
     static Statement reindex(Tokens in) {
         in.expect("reindex");
-        boolean verbose = verbose(in, "REINDEX");
+        Set<String> options = switchedOn(in, "REINDEX", List.of("verbose", "concurrently"));
+        boolean verbose = options.contains("verbose");
         in.refuseAny("REINDEX", "system");
         String word = in.expectAny("index", "table", "schema", "database");
         var kind = Ddl.ObjectKind.valueOf(word.toUpperCase(Locale.ROOT));
-        in.refuseAny("REINDEX", "concurrently");
+        boolean concurrently = in.accept("concurrently") || options.contains("concurrently");
         int position = in.position();
         if (kind == Ddl.ObjectKind.INDEX || kind == Ddl.ObjectKind.TABLE)
-            return new Ddl.Reindex(kind, NameGrammar.qualified(in), verbose);
+            return new Ddl.Reindex(kind, NameGrammar.qualified(in), verbose, concurrently);
         String name =
                 kind == Ddl.ObjectKind.DATABASE && in.atStatementEnd() ? "" : NameGrammar.name(in);
-        return new Ddl.Reindex(kind, new QualifiedName(null, null, name, position), verbose);
+        return new Ddl.Reindex(
+                kind, new QualifiedName(null, null, name, position), verbose, concurrently);
     }
 
-    private static boolean verbose(Tokens in, String command) {
-        boolean verbose = false;
+    private static Set<String> switchedOn(Tokens in, String command, List<String> known) {
+        Set<String> on = new TreeSet<>();
         for (Option option : in.optionalList(OptionGrammar::utilityOption)) {
-            if (!option.name().equals("verbose"))
+            if (!known.contains(option.name()))
                 throw new UnsupportedSyntaxException(
                         command + " " + option.name().toUpperCase(Locale.ROOT), option.position());
-            verbose =
-                    !List.of("false", "off", "0")
-                            .contains(Objects.requireNonNullElse(option.value(), "on"));
+            if (List.of("false", "off", "0")
+                    .contains(Objects.requireNonNullElse(option.value(), "on")))
+                on.remove(option.name());
+            else on.add(option.name());
         }
-        return verbose;
+        return on;
     }
 }

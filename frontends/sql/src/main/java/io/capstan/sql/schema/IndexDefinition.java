@@ -19,7 +19,19 @@ public record IndexDefinition(
         int storageId,
         List<Part> parts,
         @Nullable StoredExpression predicate,
-        boolean nullsDistinct) {
+        boolean nullsDistinct,
+        State state) {
+
+    /// Only statements with CONCURRENTLY make an index that is not valid. The order is stored.
+    public enum State {
+        VALID,
+        /// Writers maintain it, but it may lack entries and have stale ones. Nobody else reads it.
+        READY,
+        /// The same, just after REINDEX has given it the old storage of another index.
+        REPLACED,
+        /// Nobody uses it any more.
+        DEAD
+    }
 
     /// Why the index exists. The last two kinds serve foreign keys, and SQL does not show them.
     public enum Kind {
@@ -48,6 +60,36 @@ public record IndexDefinition(
 
     public IndexDefinition {
         parts = List.copyOf(parts);
+    }
+
+    public IndexDefinition(
+            int oid,
+            String name,
+            Kind kind,
+            int constraintOid,
+            int storageId,
+            List<Part> parts,
+            @Nullable StoredExpression predicate,
+            boolean nullsDistinct) {
+        this(
+                oid,
+                name,
+                kind,
+                constraintOid,
+                storageId,
+                parts,
+                predicate,
+                nullsDistinct,
+                State.VALID);
+    }
+
+    /// Whether it has exactly the entries of its table's rows.
+    public boolean isValid() {
+        return state == State.VALID;
+    }
+
+    public boolean isMaintained() {
+        return state != State.DEAD;
     }
 
     public boolean isPrimary() {
@@ -89,9 +131,31 @@ public record IndexDefinition(
 
     public IndexDefinition withName(String newName) {
         return new IndexDefinition(
-                oid, newName, kind, constraintOid, storageId, parts, predicate, nullsDistinct);
+                oid,
+                newName,
+                kind,
+                constraintOid,
+                storageId,
+                parts,
+                predicate,
+                nullsDistinct,
+                state);
     }
 
+    public IndexDefinition with(State newState) {
+        return new IndexDefinition(
+                oid,
+                name,
+                kind,
+                constraintOid,
+                storageId,
+                parts,
+                predicate,
+                nullsDistinct,
+                newState);
+    }
+
+    /// Whoever gives an index other storage completes that, so the result is valid.
     public IndexDefinition withStorageId(int id) {
         return new IndexDefinition(
                 oid, name, kind, constraintOid, id, parts, predicate, nullsDistinct);
@@ -109,6 +173,14 @@ public record IndexDefinition(
         }
         StoredExpression condition = predicate == null ? null : change.apply(predicate);
         return new IndexDefinition(
-                oid, name, kind, constraintOid, storageId, changed, condition, nullsDistinct);
+                oid,
+                name,
+                kind,
+                constraintOid,
+                storageId,
+                changed,
+                condition,
+                nullsDistinct,
+                state);
     }
 }

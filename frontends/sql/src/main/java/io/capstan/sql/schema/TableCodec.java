@@ -1,8 +1,10 @@
 package io.capstan.sql.schema;
 
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.store.Keyspace;
+import java.util.List;
 
 /// The stored form of a table's definition, within the format of [CatalogCodec].
 final class TableCodec {
@@ -45,24 +47,38 @@ final class TableCodec {
                 keyspace, in.varintAsInt(), FieldCodec.readList(in, WireReader::text));
     }
 
+    /// The last byte of a valid index is a boolean. An earlier release refuses any other.
+    @SuppressWarnings("EnumOrdinal")
     private static void writeIndex(WireWriter out, IndexDefinition index) {
         out.varint(index.oid()).text(index.name()).text(index.kind().name());
         out.varint(index.constraintOid()).varint(index.storageId());
         FieldCodec.writeList(out, index.parts(), TableCodec::writePart);
         FieldCodec.writeOptional(out, index.predicate());
-        out.bool(index.nullsDistinct());
+        out.u8(index.state().ordinal() << 1 | (index.nullsDistinct() ? 1 : 0));
     }
 
     private static IndexDefinition readIndex(WireReader in) {
+        int oid = in.varintAsInt();
+        String name = in.text();
+        IndexDefinition.Kind kind = FieldCodec.readConstant(in, IndexDefinition.Kind.values());
+        int constraintOid = in.varintAsInt();
+        int storageId = in.varintAsInt();
+        List<IndexDefinition.Part> parts = FieldCodec.readList(in, TableCodec::readPart);
+        StoredExpression predicate = FieldCodec.readOptional(in);
+        int flags = in.u8();
+        IndexDefinition.State[] states = IndexDefinition.State.values();
+        if (flags >> 1 >= states.length)
+            throw new MalformedDataException("index " + name + " has an unknown state");
         return new IndexDefinition(
-                in.varintAsInt(),
-                in.text(),
-                FieldCodec.readConstant(in, IndexDefinition.Kind.values()),
-                in.varintAsInt(),
-                in.varintAsInt(),
-                FieldCodec.readList(in, TableCodec::readPart),
-                FieldCodec.readOptional(in),
-                in.bool());
+                oid,
+                name,
+                kind,
+                constraintOid,
+                storageId,
+                parts,
+                predicate,
+                (flags & 1) != 0,
+                states[flags >> 1]);
     }
 
     private static void writePart(WireWriter out, IndexDefinition.Part part) {

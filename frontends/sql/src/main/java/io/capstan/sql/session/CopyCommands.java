@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyWriter;
@@ -7,6 +8,7 @@ import io.capstan.sql.dml.CopyColumns;
 import io.capstan.sql.dml.CopyIn;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Expr;
@@ -48,7 +50,16 @@ record CopyCommands(EngineSession session) {
         return new Command.CopyTo(Query.from(copy.table(), values), copy.options());
     }
 
-    Plan planCopyOut(RowPlan source, List<Option> written) {
+    int oidOf(Command.CopyTableTo copy) {
+        return session.context()
+                .names()
+                .relation(copy.table().schema(), copy.table().name())
+                .map(Relation::oid)
+                .orElse(0);
+    }
+
+    /// `tableOid` is 0 for a query.
+    Plan planCopyOut(RowPlan source, List<Option> written, int tableOid) {
         List<ResultColumn> columns =
                 source.columns()
                         .orElseThrow(() ->
@@ -59,7 +70,14 @@ record CopyCommands(EngineSession session) {
         return new Plan.Described(
                 Optional.empty(),
                 Optional.of(source),
-                parameters -> copyOut(source.run(parameters), options, columns));
+                parameters ->
+                        session.context()
+                                .progress()
+                                .show(
+                                        CommandProgress.COPY_TO,
+                                        tableOid,
+                                        0,
+                                        () -> copyOut(source.run(parameters), options, columns)));
     }
 
     private StatementResult copyOut(
@@ -70,7 +88,7 @@ record CopyCommands(EngineSession session) {
         long count = 0;
         for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
             writer.write(row);
-            count++;
+            session.context().progress().update(++count, writer.bytesSent());
         }
         writer.finish();
         return StatementResult.of("COPY " + count);

@@ -4,6 +4,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.ResultColumn;
+import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
@@ -130,6 +131,8 @@ final class PlannedStatement implements PreparedStatement {
     /// `last` says that the implicit transaction ends after this statement.
     StatementResult run(@Nullable Object[] parameters, boolean last) {
         requireAllowed();
+        if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl))
+            return new OnlineSession(session).run(ddl);
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
         StatementRunner.Mode mode = mode(last);
         return hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));

@@ -5,6 +5,7 @@ import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -259,6 +260,11 @@ final class SessionContext implements WriteContext, PlanningContext {
     public StatementWrites writes() {
         if (writes == null) writes = new StatementWrites(this);
         return writes;
+    }
+
+    @Override
+    public CommandProgress progress() {
+        return activity.commandProgress();
     }
 
     @Override

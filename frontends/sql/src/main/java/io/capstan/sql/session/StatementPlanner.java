@@ -70,8 +70,13 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
             case Command.Explain explain -> explain(explain);
             case Command.CopyFrom copy -> _ -> new CopyCommands(session).copyIn(copy);
             case Command.CopyTo copy ->
-                    new CopyCommands(session).planCopyOut(rowPlan(copy.source()), copy.options());
-            case Command.CopyTableTo copy -> planCommand(new CopyCommands(session).asQuery(copy));
+                    new CopyCommands(session)
+                            .planCopyOut(rowPlan(copy.source()), copy.options(), 0);
+            case Command.CopyTableTo copy -> {
+                var copies = new CopyCommands(session);
+                yield copies.planCopyOut(
+                        rowPlan(copies.asQuery(copy).source()), copy.options(), copies.oidOf(copy));
+            }
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
             case Command.Check check -> new CheckCommand(context, check);

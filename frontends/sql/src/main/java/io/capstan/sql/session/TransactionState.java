@@ -103,10 +103,18 @@ final class TransactionState {
 
     /// For a statement that no rollback can undo.
     void requireNoBlock(String command) {
-        if (isInBlock())
-            throw new SqlException(
-                    SqlState.ACTIVE_SQL_TRANSACTION,
-                    command + " cannot run inside a transaction block");
+        if (isInBlock()) throw refusalInBlock(command);
+    }
+
+    /// For a statement that commits by itself, and so must not follow others of a transaction.
+    void requireNoTransaction(String command) {
+        if (isInBlock() || started != null || !tableLocks.isEmpty()) throw refusalInBlock(command);
+    }
+
+    private static SqlException refusalInBlock(String command) {
+        return new SqlException(
+                SqlState.ACTIVE_SQL_TRANSACTION,
+                command + " cannot run inside a transaction block");
     }
 
     void beginBlock() {
@@ -140,7 +148,9 @@ final class TransactionState {
                         tableLocks,
                         isolation,
                         settings.isReadOnly() || mode == StatementRunner.Mode.SINGLE_READ,
-                        settings.parsed().level());
+                        mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
+                                ? null
+                                : settings.parsed().level());
         return started;
     }
 

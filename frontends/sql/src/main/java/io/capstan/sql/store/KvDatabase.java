@@ -3,6 +3,7 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
@@ -34,6 +35,9 @@ public interface KvDatabase {
     default String createKeyspace(String name, Map<String, String> options) {
         return createKeyspace(name, options, Placement.NONE, Optional.empty());
     }
+
+    /// Fails with `UNSUPPORTED` unless the cluster uses the feature. `what` names it for people.
+    void require(Feature feature, String what);
 
     /// The protocols that keyspaces can have.
     ProtocolRegistry protocols();

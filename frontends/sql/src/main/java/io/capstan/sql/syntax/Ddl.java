@@ -74,11 +74,17 @@ public sealed interface Ddl extends Statement {
             implements Ddl {}
 
     /// DROP.
-    record Drop(ObjectKind kind, List<QualifiedName> names, boolean ifExists, boolean cascade)
+    record Drop(
+            ObjectKind kind,
+            List<QualifiedName> names,
+            boolean ifExists,
+            boolean cascade,
+            boolean concurrently)
             implements Ddl {}
 
     /// REINDEX. The name of the current database may be empty.
-    record Reindex(ObjectKind kind, QualifiedName name, boolean verbose) implements Ddl {}
+    record Reindex(ObjectKind kind, QualifiedName name, boolean verbose, boolean concurrently)
+            implements Ddl {}
 
     /// TRUNCATE.
     record Truncate(List<QualifiedName> tables, boolean restartIdentity, boolean cascade)

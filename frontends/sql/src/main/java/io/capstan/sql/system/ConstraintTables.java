@@ -44,9 +44,10 @@ final class ConstraintTables {
                 .flags(false, "indisexclusion")
                 .flags(true, "indimmediate")
                 .flags(false, "indisclustered")
-                .flags(true, "indisvalid")
+                .column("indisvalid", BOOL, row -> row.definition().isValid())
                 .flags(false, "indcheckxmin")
-                .flags(true, "indisready", "indislive")
+                .column("indisready", BOOL, row -> row.definition().isMaintained())
+                .column("indislive", BOOL, row -> row.definition().isMaintained())
                 .flags(false, "indisreplident")
                 .column("indkey", INT2VECTOR, row -> row.definition().columns())
                 .lookup(

@@ -17,6 +17,7 @@ public final class SystemCatalog {
                             ServerTables.all(),
                             SummaryViews.all(),
                             StatisticsViews.all(),
+                            ProgressViews.all(),
                             EmptyTables.all(),
                             StandardRelationViews.all(),
                             StandardConstraintViews.all())

@@ -63,7 +63,7 @@ public final class StoredTable implements BaseTable {
         }
         definition.primaryKey().ifPresentOrElse(this::addIndex, this::addRowId);
         for (IndexDefinition index : definition.indexes()) {
-            if (!index.isPrimary() && index.isSimple()) addIndex(index);
+            if (!index.isPrimary() && index.isSimple() && index.isValid()) addIndex(index);
         }
         allColumns.set(0, columns.size());
         keyPositions = indexes.getFirst().parts().stream().mapToInt(Index.Part::column).toArray();

@@ -102,6 +102,11 @@ public final class TestDatabase {
         return new TestDatabase(store, environment, directory, database);
     }
 
+    /// A session that the others do not see, as on a node that does not answer them.
+    public TestDatabase connectUnlisted() {
+        return new TestDatabase(store, environment, new TestDirectory(), "capstan");
+    }
+
     public SqlEngine engine() {
         return (request, itsClient) -> engine.open(store, request, itsClient);
     }

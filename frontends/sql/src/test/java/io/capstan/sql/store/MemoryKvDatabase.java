@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.DirectoryOptions;
@@ -103,6 +104,9 @@ public final class MemoryKvDatabase implements KvDatabase {
     public MemoryShards shards() {
         return shards;
     }
+
+    @Override
+    public void require(Feature feature, String what) {}
 
     @Override
     public ProtocolRegistry protocols() {

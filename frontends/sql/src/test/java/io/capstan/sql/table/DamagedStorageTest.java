@@ -152,7 +152,7 @@ class DamagedStorageTest {
         assertThat(db.outcome("reindex index nothing")).isEqualTo("42P01");
         assertThat(db.outcome("reindex schema nothing")).isEqualTo("3F000");
         assertThat(db.outcome("reindex database postgres")).isEqualTo("0A000");
-        assertThat(db.outcome("reindex table concurrently p")).isEqualTo("0A000");
+
         assertThat(db.outcome("check table nothing")).isEqualTo("42P01");
     }
 

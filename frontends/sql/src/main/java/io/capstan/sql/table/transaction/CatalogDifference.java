@@ -11,6 +11,8 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// Writes the rows that turn one stored catalog into another.
 final class CatalogDifference {
@@ -18,9 +20,15 @@ final class CatalogDifference {
     private final SqlCatalog after;
     private final String keyspace;
     private final KvTransaction transaction;
+    private final Set<Integer> onlineOids;
 
     private CatalogDifference(
-            SqlCatalog before, SqlCatalog after, String keyspace, KvTransaction transaction) {
+            SqlCatalog before,
+            SqlCatalog after,
+            String keyspace,
+            KvTransaction transaction,
+            Set<Integer> onlineOids) {
+        this.onlineOids = onlineOids;
         this.before = before;
         this.after = after;
         this.keyspace = keyspace;
@@ -30,8 +38,19 @@ final class CatalogDifference {
     /// Returns `edited` with the new versions, as it is stored once the transaction commits.
     static SqlCatalog write(
             Database database, KvTransaction transaction, SqlCatalog before, SqlCatalog edited) {
-        SqlCatalog after = withVersions(before, edited, database.versionAfter(before));
-        var difference = new CatalogDifference(before, after, database.keyspace(), transaction);
+        return write(database, transaction, before, edited, new TreeSet<>());
+    }
+
+    /// The open writers of the tables `onlineOids` can still commit.
+    static SqlCatalog write(
+            Database database,
+            KvTransaction transaction,
+            SqlCatalog before,
+            SqlCatalog edited,
+            Set<Integer> onlineOids) {
+        SqlCatalog after = withVersions(before, edited, database.versionAfter(before), onlineOids);
+        var difference =
+                new CatalogDifference(before, after, database.keyspace(), transaction, onlineOids);
         before.entries().forEach(difference::removeUnused);
         after.entries().forEach(difference::writeIfChanged);
         transaction.put(
@@ -39,7 +58,8 @@ final class CatalogDifference {
         return after;
     }
 
-    private static SqlCatalog withVersions(SqlCatalog before, SqlCatalog edited, long version) {
+    private static SqlCatalog withVersions(
+            SqlCatalog before, SqlCatalog edited, long version, Set<Integer> onlineOids) {
         List<CatalogEntry> entries = new ArrayList<>(edited.entries());
         for (TableDefinition table : edited.tables()) {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
@@ -47,7 +67,11 @@ final class CatalogDifference {
             if (table.equals(old)
                     && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))
                 continue;
-            entries.add(table.withVersion(version));
+            entries.add(
+                    table.withVersion(
+                            onlineOids.contains(table.oid())
+                                    ? onlineVersion(before, table)
+                                    : version));
             for (ForeignKey key : table.foreignKeys()) {
                 // Writers of the parent must learn of a new foreign key before they delete a row.
                 boolean known =
@@ -58,14 +82,23 @@ final class CatalogDifference {
         return new SqlCatalog(version, entries);
     }
 
+    /// The version stays if its place does: then the change makes no difference to writers.
+    private static long onlineVersion(SqlCatalog before, TableDefinition table) {
+        TableVersionRow old = TableVersionRow.of(before.table(table.oid()));
+        return TableVersionRow.of(table).equals(old) ? old.version() : old.version() + 1;
+    }
+
     private void writeIfChanged(CatalogEntry entry) {
         boolean stored =
                 before.version() != 0 && entry.equals(before.entry(entry.oid()).orElse(null));
         if (stored) return;
         transaction.put(
                 keyspace, StorageKeys.catalogEntry(entry.oid()), CatalogCodec.encode(entry));
-        if (entry instanceof TableDefinition table && TableVersionRow.existsFor(table))
-            TableVersionRow.of(table).write(transaction);
+        if (!(entry instanceof TableDefinition table) || !TableVersionRow.existsFor(table)) return;
+        TableVersionRow row = TableVersionRow.of(table);
+        if (before.entry(table.oid()).isEmpty()) row.write(transaction);
+        else if (!onlineOids.contains(table.oid())) row.replace(transaction);
+        else if (table.version() != before.table(table.oid()).version()) row.write(transaction);
     }
 
     private void removeUnused(CatalogEntry old) {
@@ -74,8 +107,10 @@ final class CatalogDifference {
         if (old instanceof TableDefinition table
                 && TableVersionRow.existsFor(table)
                 && !(now instanceof TableDefinition stayed
-                        && stayed.storage().keyspace().equals(table.storage().keyspace())))
+                        && stayed.storage().keyspace().equals(table.storage().keyspace()))) {
             TableVersionRow.of(table).delete(transaction);
+            TableVersionRow.of(table).predecessor().delete(transaction);
+        }
         if (old instanceof SequenceDefinition sequence
                 && !(now instanceof SequenceDefinition kept
                         && kept.counterId() == sequence.counterId())) {

@@ -135,11 +135,10 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
     }
 
     private void writeVersionRow(TableDefinition table, @Nullable Bytes value) {
-        if (TableVersionRow.existsFor(table))
-            writes.write(
-                    table.storage().keyspace().name(),
-                    StorageKeys.tableVersion(table.oid()),
-                    value);
+        if (!TableVersionRow.existsFor(table)) return;
+        TableVersionRow row = TableVersionRow.of(table);
+        writes.write(row.keyspace(), row.key(), value);
+        writes.write(row.keyspace(), row.predecessor().key(), null);
     }
 
     private void write(Bytes key, @Nullable Bytes value) {

@@ -166,9 +166,10 @@ public final class Database {
     }
 
     /// Versions follow the clock, so a database that is dropped and created again does not repeat a
-    /// version that some node has cached.
+    /// version that some node has cached. They rise by at least two, so that only an online change
+    /// gives a table its version plus one.
     long versionAfter(SqlCatalog catalog) {
-        return Math.max(catalog.version() + 1, unixMicros.getAsLong());
+        return Math.max(catalog.version() + 2, unixMicros.getAsLong());
     }
 
     /// Runs `work` in a transaction of its own. It runs again after a conflict or an unknown

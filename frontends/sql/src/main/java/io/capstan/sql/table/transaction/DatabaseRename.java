@@ -86,7 +86,7 @@ public final class DatabaseRename {
             if (entry instanceof TableDefinition table
                     && TableVersionRow.existsFor(table)
                     && keyspaces.contains(table.storage().keyspace().name()))
-                TableVersionRow.of(table).write(transaction);
+                TableVersionRow.of(table).replace(transaction);
             transaction.put(
                     main,
                     StorageKeys.catalogEntry(entry.oid()),

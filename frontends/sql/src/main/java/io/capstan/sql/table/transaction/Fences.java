@@ -86,6 +86,7 @@ final class Fences {
         Bytes found = row.lock(separate, LockMode.EXCLUSIVE);
         if (found == null || !row.hasVersion(found)) return Bytes.EMPTY;
         if (before != null && !before.is(found) && !fence.is(found)) return Bytes.EMPTY;
+        if (!row.retirePredecessor(separate)) return Bytes.EMPTY;
         if (fence.mode() == TableLockMode.SHARE && TableVersionRow.fenceMode(found) == fence.mode())
             return found;
         row.write(separate, fence.value());

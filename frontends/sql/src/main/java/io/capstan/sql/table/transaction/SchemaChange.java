@@ -32,6 +32,7 @@ public final class SchemaChange {
     private final TableLocks locks;
     private final LoadHeartbeat heartbeat;
     private final Set<Integer> fencedOids = new TreeSet<>();
+    private final Set<Integer> onlineOids = new TreeSet<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
     private final Set<Integer> recordedAsGarbage = new TreeSet<>();
     private final Map<Integer, Bytes> highestLoadedKeys = new LinkedHashMap<>();
@@ -98,6 +99,20 @@ public final class SchemaChange {
         transaction.beginStatement();
     }
 
+    /// Lets the open writers of the table commit although its indexes change. The transaction must
+    /// change nothing else of it.
+    public void keepWriters(TableDefinition table) {
+        locks.lock(
+                base.table(table.oid()),
+                TableLockMode.SHARE_UPDATE_EXCLUSIVE,
+                TableLocks.Wait.LONG);
+        onlineOids.add(table.oid());
+    }
+
+    public boolean keepsWriters(int tableOid) {
+        return onlineOids.contains(tableOid);
+    }
+
     /// Locks the tables and views that `edited` changes. That stops only those who hold or ask for
     /// a table lock.
     void lockChanged(SqlCatalog edited) {
@@ -119,7 +134,7 @@ public final class SchemaChange {
     }
 
     private boolean differs(int oid, SqlCatalog edited) {
-        return !base.entry(oid).equals(edited.entry(oid));
+        return !keepsWriters(oid) && !base.entry(oid).equals(edited.entry(oid));
     }
 
     Optional<BulkLoad> load(Keyspace keyspace, List<Integer> storageIds) {
@@ -149,7 +164,7 @@ public final class SchemaChange {
             if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
         });
         heartbeat.endWithCommit(transaction);
-        return CatalogDifference.write(database, transaction, base, edited);
+        return CatalogDifference.write(database, transaction, base, edited, onlineOids);
     }
 
     /// The keyspace of every storage id in use.

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// the session can pass. [Fences] verifies it at the commit.
 final class SchemaChecks {
     /// For this long, a write relies on an earlier check of its transaction.
-    private static final long TRUST_MICROS = 250_000;
+    static final long TRUST_MICROS = 250_000;
 
     private final Database database;
     private final KvTransaction store;
@@ -60,6 +60,7 @@ final class SchemaChecks {
         this.database = database;
         this.store = store;
         this.isolation = isolation;
+        locks.forgetWritten();
     }
 
     void beginStatement() {
@@ -80,6 +81,7 @@ final class SchemaChecks {
     void addWritten(TableVersionRow row) {
         if (written.contains(row)) return;
         written.add(row);
+        locks.noteWritten(row.tableOid());
         if (!isRecent()) verified.remove(row);
     }
 

@@ -2,14 +2,17 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.TableLockMode;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the table locks of a schema change from what it changes, so that no statement can forget
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | change | mode |
 /// | --- | --- |
-/// | a comment | SHARE UPDATE EXCLUSIVE |
+/// | a comment, a step of a concurrent index build or drop | SHARE UPDATE EXCLUSIVE |
 /// | a new index, a new foreign key from or to the table, a validation | EXCLUSIVE |
 /// | any other | ACCESS EXCLUSIVE |
 final class SchemaLocks {
@@ -48,11 +51,34 @@ final class SchemaLocks {
     static @Nullable TableLockMode modeFor(RelationDefinition before, SqlCatalog after) {
         CatalogEntry now = after.entry(before.oid()).orElse(null);
         if (before.equals(now)) return null;
+        if (before instanceof TableDefinition old
+                && now instanceof TableDefinition table
+                && onlyChangesInvalidIndexes(old, table))
+            return TableLockMode.SHARE_UPDATE_EXCLUSIVE;
         return before instanceof TableDefinition old
                         && now instanceof TableDefinition table
                         && onlyAddsKeys(old, table)
                 ? TableLockMode.EXCLUSIVE
                 : TableLockMode.ACCESS_EXCLUSIVE;
+    }
+
+    /// An index counts as invalid if it is so before or after, or has handed its storage to one.
+    private static boolean onlyChangesInvalidIndexes(TableDefinition old, TableDefinition table) {
+        List<IndexDefinition> all =
+                Stream.concat(old.indexes().stream(), table.indexes().stream()).toList();
+        List<Integer> storageIds =
+                all.stream()
+                        .filter(index -> !index.isValid())
+                        .map(IndexDefinition::storageId)
+                        .toList();
+        TableDefinition restBefore = old.withVersion(0);
+        TableDefinition restAfter = table.withVersion(0);
+        for (IndexDefinition index : all) {
+            if (!storageIds.contains(index.storageId())) continue;
+            restBefore = restBefore.without(index.oid());
+            restAfter = restAfter.without(index.oid());
+        }
+        return !old.allIndexes().equals(table.allIndexes()) && restBefore.equals(restAfter);
     }
 
     private static boolean onlyAddsKeys(TableDefinition old, TableDefinition table) {

@@ -48,6 +48,7 @@ public final class TableLocks {
     private final Fences fences;
     private final Map<Integer, TableLockMode> held = new LinkedHashMap<>();
     private volatile List<Entry> entries = List.of();
+    private volatile List<Integer> writtenOids = List.of();
     private @Nullable TableLockHolder holder;
     private @Nullable Request postponed;
     private boolean mayPostpone;
@@ -64,6 +65,22 @@ public final class TableLocks {
     /// Any thread may call this.
     public List<Entry> entries() {
         return entries;
+    }
+
+    /// The tables whose rows the latest transaction has written or locked, for which PostgreSQL
+    /// would hold a lock. Any thread may call this.
+    public List<Integer> writtenOids() {
+        return writtenOids;
+    }
+
+    void noteWritten(int oid) {
+        List<Integer> more = new ArrayList<>(writtenOids);
+        more.add(oid);
+        writtenOids = more;
+    }
+
+    void forgetWritten() {
+        writtenOids = List.of();
     }
 
     public boolean isEmpty() {

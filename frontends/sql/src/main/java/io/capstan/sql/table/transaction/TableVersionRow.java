@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
@@ -11,7 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The row that writers of a table expect when they commit. It holds the table's version. A
 /// [fence][Fences] is a longer value that starts with the version.
-record TableVersionRow(int tableOid, String keyspace, long version) {
+///
+/// A table has two places for it. A step of an online change writes the version plus one to the
+/// other place, and leaves the **predecessor** where it is, so that open writers can still commit.
+/// Every other change, and every fence, removes the predecessor. The place follows from the
+/// definition: it is the second if an odd number of indexes is `READY`.
+record TableVersionRow(int tableOid, String keyspace, long version, boolean isInSecondPlace) {
+
+    private static final Bytes SECOND_PLACE = Bytes.wrap(new byte[] {1});
     private static final int MODE_OFFSET = Long.BYTES + Integer.BYTES + Long.BYTES;
 
     /// A fence stores a position in this list.
@@ -22,7 +30,11 @@ record TableVersionRow(int tableOid, String keyspace, long version) {
                     TableLockMode.EXCLUSIVE);
 
     static TableVersionRow of(TableDefinition table) {
-        return new TableVersionRow(table.oid(), table.storage().keyspace().name(), table.version());
+        boolean isOdd = false;
+        for (IndexDefinition index : table.allIndexes())
+            isOdd ^= index.state() == IndexDefinition.State.READY;
+        return new TableVersionRow(
+                table.oid(), table.storage().keyspace().name(), table.version(), isOdd);
     }
 
     /// Without transactions there is no commit to check, and key-value tables have no definition.
@@ -30,9 +42,32 @@ record TableVersionRow(int tableOid, String keyspace, long version) {
         return table.storage().keyspace().transactional() && !table.storage().isKeyValueTable();
     }
 
+    /// Also true for the predecessor: the rows are the same, and the commit decides.
     boolean isCurrentIn(SqlCatalog catalog) {
         return catalog.entry(tableOid).orElse(null) instanceof TableDefinition table
-                && table.version() == version;
+                && (table.version() == version || of(table).predecessor().equals(this));
+    }
+
+    TableVersionRow predecessor() {
+        return new TableVersionRow(tableOid, keyspace, version - 1, !isInSecondPlace);
+    }
+
+    boolean hasPredecessor(KvTransaction transaction) {
+        return predecessor().hasVersion(predecessor().read(transaction));
+    }
+
+    /// Keeps the writers of the predecessor from committing. Returns false if the other place has a
+    /// later version instead.
+    boolean retirePredecessor(KvTransaction transaction) {
+        Bytes found = predecessor().lock(transaction, KvTransaction.LockMode.SHARED);
+        if (predecessor().hasVersion(found)) predecessor().delete(transaction);
+        return Database.version(found) < version;
+    }
+
+    /// Makes this the only version whose writers can commit.
+    void replace(KvTransaction transaction) {
+        write(transaction);
+        predecessor().delete(transaction);
     }
 
     void expect(KvTransaction transaction) {
@@ -83,7 +118,8 @@ record TableVersionRow(int tableOid, String keyspace, long version) {
                 : TableLockMode.EXCLUSIVE;
     }
 
-    private Bytes key() {
-        return StorageKeys.tableVersion(tableOid);
+    Bytes key() {
+        Bytes first = StorageKeys.tableVersion(tableOid);
+        return isInSecondPlace ? first.concat(SECOND_PLACE) : first;
     }
 }

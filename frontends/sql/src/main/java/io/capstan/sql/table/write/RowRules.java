@@ -103,6 +103,7 @@ public final class RowRules {
             throw keyTooLong(key, table.definition().primaryKey().orElseThrow());
         List<BoundIndex.Entry> entries = new ArrayList<>();
         for (BoundIndex index : table.indexes()) {
+            if (!index.definition().isMaintained()) continue;
             BoundIndex.Entry entry = index.entry(execution, row, key);
             if (entry == null) continue;
             if (entry.key().length() > RequestLimits.MAX_KEY_BYTES)
@@ -110,6 +111,15 @@ public final class RowRules {
             entries.add(entry);
         }
         return new KeyedRow(row, key, entries);
+    }
+
+    /// The stored row, if it exists and has an index entry with this key.
+    @Nullable Object @Nullable [] ownerOf(Bytes entryKey, Bytes rowKey, @Nullable Bytes stored) {
+        if (stored == null) return null;
+        @Nullable Object[] row = table.stored().decode(rowKey, stored);
+        return keyed(row).entries().stream().anyMatch(entry -> entry.key().equals(entryKey))
+                ? row
+                : null;
     }
 
     Bytes encode(@Nullable Object[] row) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.spill.RowSorter;
@@ -32,6 +33,7 @@ final class SortedLoad {
     private final MemoryBudget memory;
     private final @Nullable Consumer<KvPage.Entry> onDuplicate;
     private @Nullable RowSorter sorter;
+    private long sortedEntries;
 
     /// `onDuplicate` must throw. It is null if equal keys cannot occur.
     SortedLoad(
@@ -53,6 +55,7 @@ final class SortedLoad {
         }
         if (sorter == null) sorter = new RowSorter(Comparator.comparing(row -> at(row, 0)), memory);
         for (KvPage.Entry entry : batch) sorter.add(new Object[] {entry.key(), entry.value()});
+        sortedEntries += batch.size();
         target.keepAlive(batch);
     }
 
@@ -65,15 +68,18 @@ final class SortedLoad {
         return true;
     }
 
-    /// Returns when all entries are stored. `progress` gets each batch that had to be sorted.
-    void finish(Consumer<List<KvPage.Entry>> progress) {
+    /// Returns when all entries are stored.
+    void finish(WriteContext context) {
         target.flush();
         if (sorter == null) return;
         Bytes highestStored = target.highestKey(storageId);
+        context.progress().beginPhase(CommandProgress.SORTING, 0);
         RowCursor sorted = sorter.sorted();
+        context.progress().beginPhase(CommandProgress.LOADING, sortedEntries);
         Bytes previous = Bytes.EMPTY;
         for (var batch = nextBatch(sorted); !batch.isEmpty(); batch = nextBatch(sorted)) {
-            progress.accept(batch);
+            context.functions().checkInterrupt();
+            context.progress().advance(batch.size());
             if (onDuplicate != null) requireNew(batch, previous, highestStored, onDuplicate);
             target.write(batch);
             previous = batch.getLast().key();
@@ -111,7 +117,7 @@ final class SortedLoad {
             if (stored.get(i) != null) refuse.accept(batch.get(i));
     }
 
-    private static Bytes at(@Nullable Object[] row, int position) {
+    static Bytes at(@Nullable Object[] row, int position) {
         return (Bytes) Objects.requireNonNull(row[position]);
     }
 }

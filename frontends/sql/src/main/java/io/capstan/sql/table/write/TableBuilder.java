@@ -1,7 +1,9 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -37,9 +39,9 @@ public final class TableBuilder {
     }
 
     /// Fills the empty storage of indexes, whatever other constraints the rows violate.
-    public void rebuildIndexes(List<Integer> storageIds) {
+    public long rebuildIndexes(List<Integer> storageIds) {
         var batches = new RowBatches(table.stored().scanAll(context), context.functions());
-        var _ = fill(batches, true, storageIds, _ -> {});
+        return fill(batches, true, storageIds, _ -> {});
     }
 
     private long fill(
@@ -53,7 +55,12 @@ public final class TableBuilder {
                                 .load(table.definition(), storageIds)
                                 .map(target -> load(target, storageIds))
                         : Optional.empty();
+        context.progress()
+                .beginPhase(
+                        CommandProgress.SCANNING,
+                        batches.isLarge() ? estimatedRows(context, table.definition()) : 0);
         batches.forEach(batch -> {
+            context.progress().advance(batch.size());
             batch.forEach(check);
             if (load.isPresent()) load.get().add(batch);
             else if (!storageIds.isEmpty()) write(batch, storageIds);
@@ -61,6 +68,12 @@ public final class TableBuilder {
         load.ifPresent(TableLoad::finish);
         context.transaction().advanceSnapshot();
         return batches.rowCount();
+    }
+
+    /// For the progress of a scan; 0 if the table has no statistics.
+    static long estimatedRows(WriteContext context, TableDefinition table) {
+        TableStatistics known = context.statistics().of(table);
+        return known.analyzedMicros() == 0 ? 0 : known.rows();
     }
 
     private TableLoad load(BulkLoad target, List<Integer> storageIds) {

@@ -65,7 +65,8 @@ public final class TableCheck {
                     checkRows(page);
                     progress.accept(page.size());
                 });
-        for (BoundIndex index : table.indexes()) countEntries(index.definition(), progress);
+        for (BoundIndex index : table.indexes())
+            if (index.definition().isValid()) countEntries(index.definition(), progress);
         return damage.problems();
     }
 
@@ -136,6 +137,7 @@ public final class TableCheck {
             for (BoundIndex.Entry entry : row.entries()) {
                 IndexDefinition index = entry.index().definition();
                 Bytes pointer = pointers.next();
+                if (!index.isValid()) continue;
                 if (entry.value().equals(pointer)) foundEntries.merge(index.oid(), 1L, Long::sum);
                 else if (entry.needsCheck() && isDuplicate(entry, pointer))
                     damage.duplicate(index, row);

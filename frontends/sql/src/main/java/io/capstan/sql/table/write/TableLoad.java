@@ -82,7 +82,7 @@ final class TableLoad {
 
     /// Returns when everything is stored.
     void finish() {
-        loads.values().forEach(load -> load.finish(_ -> context.functions().checkInterrupt()));
+        loads.values().forEach(load -> load.finish(context));
     }
 
     private void refuse(IndexDefinition index, KvPage.Entry duplicate) {

@@ -10,6 +10,7 @@ import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts, updates and deletes the rows of one table for one statement.
@@ -113,8 +114,12 @@ public final class TableWriter {
 
     /// Whether a row has this row's key in one of these indexes. That row is not locked for this.
     public boolean hasDuplicate(@Nullable Object[] row, List<IndexDefinition> indexes) {
-        return rules.keyed(row).uniqueKeysIn(indexes).stream()
-                .anyMatch(key -> buffer.current(key) != null);
+        KeyedRow keyed = rules.keyed(row);
+        for (IndexDefinition index : indexes) {
+            Bytes key = keyed.uniqueKeyIn(index);
+            if (key != null && isTaken(index, key, null)) return true;
+        }
+        return false;
     }
 
     /// Validates a new row. Returns, locked, the row that has its key in one of these indexes.
@@ -142,6 +147,7 @@ public final class TableWriter {
     /// locks, so transactions that skip the same row do not wait for each other.
     public List<@Nullable Object[]> withoutVisibleDuplicates(
             List<@Nullable Object[]> rows, List<IndexDefinition> indexes, RowStore snapshot) {
+        List<IndexDefinition> valid = indexes.stream().filter(IndexDefinition::isValid).toList();
         List<Bytes> keys = new ArrayList<>();
         List<Integer> rowOfKey = new ArrayList<>();
         if (buffer.hasStaged())
@@ -151,7 +157,7 @@ public final class TableWriter {
                             .toList());
         for (int i = 0; i < rows.size(); i++) {
             rules.validate(rows.get(i));
-            for (Bytes key : rules.keyed(rows.get(i)).uniqueKeysIn(indexes)) {
+            for (Bytes key : rules.keyed(rows.get(i)).uniqueKeysIn(valid)) {
                 if (buffer.isWritten(key)) continue;
                 keys.add(key);
                 rowOfKey.add(i);
@@ -193,7 +199,8 @@ public final class TableWriter {
     private void remove(KeyedRow row, @Nullable KeyedRow successor) {
         buffer.write(row.key(), null);
         if (successor != null && !successor.key().equals(row.key())) buffer.recordMove(row.key());
-        for (BoundIndex.Entry entry : row.entriesNotIn(successor)) buffer.write(entry.key(), null);
+        for (BoundIndex.Entry entry : row.entriesNotIn(successor))
+            if (isOwn(entry)) buffer.write(entry.key(), null);
     }
 
     private void add(KeyedRow row, @Nullable KeyedRow predecessor) {
@@ -202,10 +209,27 @@ public final class TableWriter {
             throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
         buffer.write(row.key(), rules.encode(row.values()));
         for (BoundIndex.Entry entry : row.entriesNotIn(predecessor)) {
-            if (entry.needsCheck() && buffer.current(entry.key()) != null)
+            if (entry.needsCheck() && isTaken(entry.index().definition(), entry.key(), row))
                 throw duplicate(entry.index().definition(), row, predecessor);
             buffer.write(entry.key(), entry.value());
         }
+    }
+
+    /// Until an index is valid, two rows may have the same unique key, and only one has the entry.
+    private boolean isOwn(BoundIndex.Entry entry) {
+        return !entry.unique()
+                || entry.index().definition().isValid()
+                || Objects.equals(entry.value(), buffer.current(entry.key()));
+    }
+
+    /// Whether a row other than `written` has this unique key. Until an index is valid, an entry
+    /// may have outlived its row, so that is read too.
+    private boolean isTaken(IndexDefinition index, Bytes key, @Nullable KeyedRow written) {
+        Bytes pointer = buffer.current(key);
+        if (pointer == null || index.isValid()) return pointer != null;
+        Bytes rowKey = stored.rowKey(pointer);
+        return (written == null || !rowKey.equals(written.key()))
+                && rules.ownerOf(key, rowKey, buffer.current(rowKey)) != null;
     }
 
     /// A lock ends with its leader. Another transaction may then have made the same change, so that

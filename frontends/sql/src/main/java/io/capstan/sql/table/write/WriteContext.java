@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
@@ -16,6 +17,8 @@ public interface WriteContext extends TableContext {
 
     /// The number of writes from which on a statement stages them; 0 for never.
     int stagingRows();
+
+    CommandProgress progress();
 
     SessionStatistics statistics();
 

@@ -1,0 +1,240 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.format.Feature;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.IndexDefinition.State;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.SqlCatalog.TableIndex;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.TableLockMode;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.write.IndexValidation;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// CREATE INDEX, DROP INDEX and REINDEX with CONCURRENTLY. Each arrow is one of the [OnlineSteps]:
+///
+/// | statement | states of the index |
+/// | --- | --- |
+/// | create | → `READY`, built from a snapshot → `VALID`, after [IndexValidation] |
+/// | drop | `VALID` → `READY` → `DEAD` → gone |
+/// | reindex | creates a second index, which on becoming valid hands its storage to the first and takes the old one as `REPLACED` → `READY` → `DEAD` → gone |
+///
+/// A statement that fails leaves the state that it has reached. Other schema changes can come
+/// between two steps, so each step looks its index up again.
+public final class ConcurrentIndexes {
+    static final String SUFFIX = " CONCURRENTLY";
+
+    private final OnlineSteps.Session session;
+    private final OnlineSteps steps;
+    private final WriteContext context;
+    private final Ddl statement;
+
+    public ConcurrentIndexes(OnlineSteps.Session session, Ddl statement) {
+        this.session = session;
+        this.steps = new OnlineSteps(session);
+        this.context = session.context();
+        this.statement = statement;
+    }
+
+    public static boolean handles(Ddl statement) {
+        return (statement instanceof Ddl.CreateIndex create && create.concurrently())
+                || (statement instanceof Ddl.Drop drop && drop.concurrently())
+                || (statement instanceof Ddl.Reindex reindex && reindex.concurrently());
+    }
+
+    /// The statement's name in messages.
+    public String command() {
+        return DdlStatements.command(statement) + SUFFIX;
+    }
+
+    /// Returns the command tag.
+    public String run() {
+        return context.progress()
+                .show(
+                        command(),
+                        0,
+                        0,
+                        () -> {
+                            if (statement instanceof Ddl.CreateIndex create) create(create);
+                            else if (statement instanceof Ddl.Drop drop) drop(drop);
+                            else reindex((Ddl.Reindex) statement);
+                            return DdlStatements.command(statement);
+                        });
+    }
+
+    private <T> T firstStep(Function<SchemaEdit, T> change) {
+        return steps.run(
+                "waiting for writers before build",
+                () -> {
+                    context.transaction()
+                            .database()
+                            .store()
+                            .require(Feature.CONCURRENT_INDEXES, command());
+                    session.access().requireFor(statement, DdlStatements.command(statement));
+                    return steps.edit(change);
+                });
+    }
+
+    private void create(Ddl.CreateIndex create) {
+        firstStep(edit -> new Indexes(edit).create(create))
+                .ifPresent(built ->
+                        complete(
+                                built,
+                                (edit, found) ->
+                                        found.table().with(found.index().with(State.VALID))));
+    }
+
+    /// Gives the table's definition for the moment at which its index has proved complete.
+    private interface Completion {
+        TableDefinition of(SchemaEdit edit, TableIndex complete);
+    }
+
+    /// The commit requires the table's version that the validation has seen, so no restore or other
+    /// change can come between the two. A rewrite of the table may have completed the index.
+    private void complete(TableIndex built, Completion completion) {
+        var _ =
+                steps.run(
+                        "waiting for writers before validation",
+                        () -> {
+                            SqlTransaction transaction = context.transaction();
+                            transaction.verifyCatalog();
+                            TableIndex found = stillBuilding(built);
+                            if (found.index().isValid()) return false;
+                            OnlineSteps.requireNoEarlierWriters(context, found.table());
+                            transaction.lockExplicitly(
+                                    List.of(found.table()),
+                                    TableLockMode.SHARE_UPDATE_EXCLUSIVE,
+                                    true);
+                            transaction.dependOn(found.table());
+                            new IndexValidation(context, found.table(), found.index()).run();
+                            return steps.edit(edit -> {
+                                edit.putOnline(completion.of(edit, stillBuilding(built)));
+                                return true;
+                            });
+                        });
+    }
+
+    private TableIndex stillBuilding(TableIndex built) {
+        return find(built)
+                .filter(found -> found.index().isValid() || found.index().state() == State.READY)
+                .orElseThrow(() ->
+                        SqlErrors.of(
+                                SqlState.UNDEFINED_OBJECT,
+                                "index \"%s\" was dropped while it was being built",
+                                built.index().name()));
+    }
+
+    /// The index as the transaction's catalog has it.
+    private Optional<TableIndex> find(TableIndex earlier) {
+        SqlCatalog catalog = context.transaction().catalog();
+        if (!(catalog.entry(earlier.table().oid()).orElse(null) instanceof TableDefinition table))
+            return Optional.empty();
+        return table.indexes().stream()
+                .filter(index -> index.oid() == earlier.index().oid())
+                .findFirst()
+                .map(index -> new TableIndex(table, index));
+    }
+
+    private void drop(Ddl.Drop drop) {
+        if (drop.names().size() > 1) throw unsupported("dropping multiple objects");
+        if (drop.cascade()) throw unsupported("CASCADE");
+        firstStep(
+                        edit -> {
+                            Optional<TableIndex> found =
+                                    context.names().findIndex(drop.names().getFirst());
+                            edit.tryOut(new DropStatement(edit, drop)::run);
+                            return found;
+                        })
+                .ifPresent(this::remove);
+    }
+
+    private SqlException unsupported(String what) {
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED, command() + " does not support " + what);
+    }
+
+    private void remove(TableIndex index) {
+        String phase = "waiting for readers before marking dead";
+        while (steps.run(phase, () -> steps.edit(edit -> retreat(edit, index))))
+            context.functions().checkInterrupt();
+    }
+
+    /// Returns whether the index still exists.
+    private boolean retreat(SchemaEdit edit, TableIndex earlier) {
+        TableIndex found = find(earlier).orElse(null);
+        if (found == null) return false;
+        IndexDefinition index = found.index();
+        edit.tryOut(() -> {
+            var removal = new CascadingDrop(edit);
+            removal.removeIndex(found.table().oid(), index);
+            removal.finish(false, "index " + index.name());
+        });
+        edit.putOnline(
+                switch (index.state()) {
+                    case VALID, REPLACED -> found.table().with(index.with(State.READY));
+                    case READY -> found.table().with(index.with(State.DEAD));
+                    case DEAD -> found.table().without(index.oid());
+                });
+        return index.state() != State.DEAD;
+    }
+
+    private void reindex(Ddl.Reindex reindex) {
+        for (TableIndex old :
+                firstStep(edit -> new Reindexing(edit, reindex).concurrentTargets())) {
+            Optional<TableIndex> twin =
+                    steps.run(
+                            "waiting for writers before build",
+                            () -> steps.edit(edit -> find(old).map(now -> addTwin(edit, now))));
+            if (twin.isEmpty()) continue;
+            complete(twin.get(), (edit, complete) -> swapStorage(edit, complete, old));
+            remove(twin.get());
+            if (reindex.verbose())
+                session.notice(Notice.of("index \"" + old.index().name() + "\" was reindexed"));
+        }
+    }
+
+    private static TableIndex addTwin(SchemaEdit edit, TableIndex old) {
+        IndexDefinition index = old.index();
+        return edit.addOnline(
+                old.table(),
+                new IndexDefinition(
+                        edit.newId(),
+                        nameBeside(edit, old, "ccnew"),
+                        index.isUnique() ? IndexDefinition.Kind.UNIQUE : IndexDefinition.Kind.PLAIN,
+                        0,
+                        edit.newStorageId(old.table(), index.parts()),
+                        index.parts(),
+                        index.predicate(),
+                        index.nullsDistinct()));
+    }
+
+    /// The old index keeps its oid, and so its constraint, comments and foreign keys.
+    private TableDefinition swapStorage(SchemaEdit edit, TableIndex twin, TableIndex earlier) {
+        TableIndex old = find(earlier).orElse(null);
+        if (old == null) return twin.table().with(twin.index().with(State.DEAD));
+        IndexDefinition replaced =
+                twin.index()
+                        .withName(nameBeside(edit, old, "ccold"))
+                        .withStorageId(old.index().storageId())
+                        .with(old.index().isValid() ? State.REPLACED : old.index().state());
+        return twin.table()
+                .with(old.index().withStorageId(twin.index().storageId()))
+                .with(replaced);
+    }
+
+    private static String nameBeside(SchemaEdit edit, TableIndex index, String suffix) {
+        return GeneratedNames.choose(
+                index.index().name(),
+                List.of(),
+                suffix,
+                name -> edit.isNameTaken(index.table().schemaOid(), name));
+    }
+}
