@@ -78,7 +78,7 @@ final class BindingState {
         this.namespace = namespace;
         this.parameters = parameters;
         this.modificationBinder = modificationBinder;
-        this.planner = new Planner(slots, this::checkInterrupt);
+        this.planner = new Planner(slots, namespace);
         this.coercions = new Coercions(namespace, parameters, slots);
     }
 
@@ -219,6 +219,7 @@ final class BindingState {
 
     void noteStored(Source.Stored source) {
         storedSources.add(source);
+        planner.noteTable(source);
     }
 
     /// Notes that the statement selects a field from a whole row of a relation.
@@ -339,6 +340,7 @@ final class BindingState {
                 locksRows,
                 modifications,
                 slots.count(),
-                List.copyOf(requirements));
+                List.copyOf(requirements),
+                planner.estimates());
     }
 }

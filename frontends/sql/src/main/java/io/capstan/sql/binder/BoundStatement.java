@@ -3,6 +3,7 @@ package io.capstan.sql.binder;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.execution.HeldRows;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.type.SqlType;
@@ -22,6 +23,7 @@ public final class BoundStatement {
     private final boolean locksRows;
     private final Map<Integer, WriteInWith> modificationsBySlot;
     private final int slotCount;
+    private final Estimates estimates;
 
     BoundStatement(
             List<SqlType> parameterTypes,
@@ -29,7 +31,9 @@ public final class BoundStatement {
             boolean locksRows,
             Map<Integer, WriteInWith> modificationsBySlot,
             int slotCount,
-            List<Requirement> requirements) {
+            List<Requirement> requirements,
+            Estimates estimates) {
+        this.estimates = estimates;
         this.requirements = requirements;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
@@ -40,6 +44,10 @@ public final class BoundStatement {
 
     public List<SqlType> parameterTypes() {
         return parameterTypes;
+    }
+
+    public Estimates estimates() {
+        return estimates;
     }
 
     /// The relations in its FROM clauses, also those behind views.

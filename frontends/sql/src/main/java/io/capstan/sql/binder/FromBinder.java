@@ -12,6 +12,7 @@ import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.FromItem;
@@ -144,7 +145,10 @@ final class FromBinder {
         return relation(
                 table,
                 new Source.Fixed(
-                        scan, (double) table.estimatedRows(), scan.slots().toSet(), new BitSet()),
+                        scan,
+                        (double) TableStatistics.UNKNOWN.rows(),
+                        scan.slots().toSet(),
+                        new BitSet()),
                 values,
                 alias,
                 place);

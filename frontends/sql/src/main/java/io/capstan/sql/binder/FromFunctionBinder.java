@@ -43,7 +43,9 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
         }
         return BoundFrom.unnamed(
                 rows,
-                sets.isEmpty() ? 1 : BoundFrom.GUESSED_ROWS,
+                sets.isEmpty()
+                        ? 1
+                        : state.planner.rowsOf(sets.getFirst()).orElse(BoundFrom.GUESSED_ROWS),
                 columns,
                 state.dependencies(mark));
     }

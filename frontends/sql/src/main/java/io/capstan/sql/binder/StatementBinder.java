@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.core.access.Privilege;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -51,6 +52,16 @@ public final class StatementBinder {
         return new StatementBinder(
                 new BindingState(namespace, new ParameterTypes(List.of(), 0), modifications),
                 Scope.root(namespace));
+    }
+
+    /// A binder for what a definition contains, which has no parameters and changes no rows.
+    public static StatementBinder forDefinitions(Namespace names) {
+        return withoutParameters(
+                names,
+                (_, _) -> {
+                    throw SqlException.unsupported(
+                            "a data-modifying statement inside a definition");
+                });
     }
 
     /// A binder for the same statement, in which the names of `clause` are visible.

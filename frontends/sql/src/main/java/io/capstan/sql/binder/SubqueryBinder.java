@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Query;
 import java.util.ArrayList;
@@ -24,7 +25,8 @@ final class SubqueryBinder {
             Operator root,
             List<NamedValue> columns,
             List<SlotValue> outerReferences,
-            boolean isVolatile) {
+            boolean isVolatile,
+            LogicalQuery query) {
         NamedValue onlyColumn() {
             if (columns.size() != 1) {
                 throw new SqlException(
@@ -74,7 +76,25 @@ final class SubqueryBinder {
     }
 
     Expression exists(Query query) {
-        return expression(Subquery.Kind.EXISTS, plan(query), Constant.TRUE, List.of());
+        Planned planned = plan(query, true);
+        Expression exists = expression(Subquery.Kind.EXISTS, planned, Constant.TRUE, List.of());
+        return joinable(exists, planned, Constant.TRUE, false);
+    }
+
+    /// Tells the planner that `expression` asks whether a row passes the test, or whether none
+    /// does.
+    private Expression joinable(
+            Expression expression, Planned planned, Expression test, boolean negated) {
+        state.planner
+                .subqueries()
+                .noteExistence(
+                        expression,
+                        planned.query(),
+                        NamedValue.slots(planned.columns()).toSet(),
+                        !planned.outerReferences().isEmpty(),
+                        test,
+                        negated);
+        return expression;
     }
 
     Expression array(Query query) {
@@ -89,6 +109,18 @@ final class SubqueryBinder {
     Expression quantified(Expr.SubqueryComparison comparison) {
         Planned planned = plan(comparison.query());
         Comparand left = Comparand.bind(binder, comparison.left());
+        Expression result = quantified(comparison, left, planned);
+        boolean isMembership = comparison.operator().equals(comparison.all() ? "<>" : "=");
+        if (!isMembership || left.fields().stream().anyMatch(field -> field.type().isUnknown()))
+            return result;
+        Expression equal =
+                new ComparisonBinder(binder)
+                        .compareRows("=", left.fields(), planned.columnsFor(left));
+        return joinable(result, planned, equal, comparison.all());
+    }
+
+    private Expression quantified(
+            Expr.SubqueryComparison comparison, Comparand left, Planned planned) {
         List<Operand> columns = planned.columnsFor(left);
         if (planned.outerReferences().isEmpty()
                 && columns.size() == 1
@@ -124,12 +156,17 @@ final class SubqueryBinder {
 
     private Planned materialize(Subquery.Kind kind, Planned planned, Expression test) {
         Operator held =
-                state.planner.keepRows(
-                        planned.root(), NamedValue.slots(planned.columns()), kind, test);
-        return new Planned(held, planned.columns(), List.of(), false);
+                state.planner
+                        .subqueries()
+                        .keepRows(planned.root(), NamedValue.slots(planned.columns()), kind, test);
+        return new Planned(held, planned.columns(), List.of(), false, planned.query());
     }
 
     private Planned plan(Query query) {
+        return plan(query, false);
+    }
+
+    private Planned plan(Query query, boolean onlyExistence) {
         if (!binder.clause().allowsSubqueries()) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
@@ -142,11 +179,16 @@ final class SubqueryBinder {
                         binder, () -> new QueryBinder(state, binder.scope()).bind(query));
         state.ascend(1);
         WithBinder.refuseRecursion(state, mark, "within a subquery");
+        LogicalQuery logical =
+                onlyExistence ? state.slots.reduceToExistence(bound.query()) : bound.query();
         return new Planned(
-                state.planner.plan(bound.query()).operator(),
-                bound.columns(),
+                state.planner
+                        .plan(logical, onlyExistence ? 1 : Double.POSITIVE_INFINITY)
+                        .operator(),
+                onlyExistence ? List.of() : bound.columns(),
                 state.outerReferences(mark),
-                bound.query().isVolatile());
+                logical.isVolatile(),
+                logical);
     }
 
     private Expression expression(
@@ -166,6 +208,7 @@ final class SubqueryBinder {
                         output,
                         operands,
                         volatility,
+                        state.slots.allocate(),
                         state.slots.allocate());
         return operands.isEmpty()
                 ? new CachedExpression(subquery, state.slots.allocate())

@@ -4,9 +4,7 @@ import io.capstan.sql.execution.Cursor;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.relation.RowCursor;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds and locks the rows that UPDATE or DELETE changes. A row consists of the table's columns,
@@ -29,9 +27,5 @@ public record TargetPlan(Operator root, SlotList slots, RowScope scope) {
                 return last;
             }
         };
-    }
-
-    public List<String> explain(@Nullable Execution analyzed) {
-        return PlanPrinter.print(root, analyzed);
     }
 }

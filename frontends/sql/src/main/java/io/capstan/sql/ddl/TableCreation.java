@@ -13,7 +13,6 @@ import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableConstraint;
 import io.capstan.sql.table.write.TableBuilder;
-import io.capstan.sql.table.write.WritableTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +40,7 @@ record TableCreation(SchemaEdit edit) {
 
     /// Returns the number of rows if the query ran.
     OptionalLong createFromQuery(Ddl.CreateTableAs create) {
-        StatementBinder binder = WritableTable.expressionBinder(edit.context().names());
+        StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
         QueryPlan query = binder.query(create.query());
         BoundStatement bound = binder.finish();
         if (create.columns().size() > query.columns().size())

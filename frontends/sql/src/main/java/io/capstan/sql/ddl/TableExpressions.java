@@ -19,7 +19,6 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.write.WritableTable;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +33,7 @@ final class TableExpressions {
         this.edit = edit;
         this.table =
                 new StoredTable(edit.catalog().schema(definition.schemaOid()).name(), definition);
-        this.binder = WritableTable.expressionBinder(edit.context().names());
+        this.binder = StatementBinder.forDefinitions(edit.context().names());
         this.scope = binder.scope(table.name(), table.columns());
     }
 

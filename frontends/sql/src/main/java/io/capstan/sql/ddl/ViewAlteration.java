@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -13,7 +14,6 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SourceExpr;
-import io.capstan.sql.table.write.WritableTable;
 import java.util.List;
 
 /// ALTER TABLE of a view, which can rename a column or change its default. Only the system tables
@@ -37,7 +37,7 @@ record ViewAlteration(SchemaEdit edit, int viewOid) {
         ColumnDefault stored = ColumnDefault.NONE;
         if (value != null && !(value.expr() instanceof Expr.NullLiteral)) {
             RowExpression bound =
-                    WritableTable.expressionBinder(edit.context().names())
+                    StatementBinder.forDefinitions(edit.context().names())
                             .emptyScope()
                             .assignment(
                                     value.expr(),

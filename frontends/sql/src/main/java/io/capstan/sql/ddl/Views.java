@@ -5,7 +5,9 @@ import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
@@ -16,7 +18,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.write.WritableTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import java.util.Optional;
 /// CREATE VIEW, and the search for the views that a change would break.
 record Views(SchemaEdit edit) {
     void create(Ddl.CreateView create) {
-        StatementBinder binder = WritableTable.expressionBinder(edit.context().names());
+        StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
         QueryPlan query = binder.query(create.query());
         List<ViewDefinition.Dependency> dependencies = dependencies(binder.namedRelations());
         if (create.columns().size() > query.columns().size())
@@ -119,7 +120,7 @@ record Views(SchemaEdit edit) {
     private StatementBinder bind(ViewDefinition definition) {
         CatalogNamespace names = edit.context().names();
         var view = (View) names.relation(definition);
-        StatementBinder binder = WritableTable.expressionBinder(names.forView(view));
+        StatementBinder binder = StatementBinder.forDefinitions(names.forView(view));
         var _ = binder.viewQuery(view);
         return binder;
     }
@@ -155,8 +156,12 @@ record Views(SchemaEdit edit) {
     private static Optional<Meaning> meaning(ViewDefinition definition, CatalogNamespace names) {
         var view = (View) names.relation(definition);
         try {
-            QueryPlan plan = WritableTable.expressionBinder(names.forView(view)).viewQuery(view);
-            return Optional.of(new Meaning(plan.columns(), plan.explain(null)));
+            QueryPlan plan = StatementBinder.forDefinitions(names.forView(view)).viewQuery(view);
+            return Optional.of(
+                    new Meaning(
+                            plan.columns(),
+                            new PlanPrinter(new Estimates(), false, null)
+                                    .print(plan.subplan().root())));
         } catch (SqlException _) {
             return Optional.empty();
         }

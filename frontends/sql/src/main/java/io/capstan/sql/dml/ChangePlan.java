@@ -4,6 +4,7 @@ import io.capstan.sql.binder.Projection;
 import io.capstan.sql.binder.TargetPlan;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.table.write.RowBatches;
@@ -45,9 +46,9 @@ final class ChangePlan implements DmlPlan {
     }
 
     @Override
-    public List<String> explain(@Nullable Execution analyzed) {
+    public List<String> explain(PlanPrinter printer) {
         return ExplainLines.of(
-                set == null ? "Delete" : "Update", table, List.of(), target.explain(analyzed));
+                set == null ? "Delete" : "Update", table, List.of(), target.root(), printer);
     }
 
     @Override

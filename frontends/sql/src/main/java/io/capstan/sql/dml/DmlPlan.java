@@ -5,6 +5,7 @@ import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.WriteInWith;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.table.write.WritableTable;
@@ -66,7 +67,7 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
 
     AffectedRows execute(Execution execution);
 
-    List<String> explain(@Nullable Execution analyzed);
+    List<String> explain(PlanPrinter printer);
 
     @Override
     default List<@Nullable Object[]> run(Execution execution) {

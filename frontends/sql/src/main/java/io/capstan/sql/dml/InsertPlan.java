@@ -4,8 +4,10 @@ import io.capstan.sql.binder.Projection;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.RowCursor;
@@ -91,12 +93,13 @@ final class InsertPlan implements DmlPlan {
     }
 
     @Override
-    public List<String> explain(@Nullable Execution analyzed) {
+    public List<String> explain(PlanPrinter printer) {
         return ExplainLines.of(
                 "Insert",
                 table,
                 onConflict == null ? List.of() : onConflict.explain(),
-                source == null ? List.of("Result") : source.explain(analyzed));
+                source == null ? SourceOperator.oneRow() : source.subplan().root(),
+                printer);
     }
 
     @Override

@@ -4,29 +4,33 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What EXPLAIN shows of an operator.
 ///
 /// @param expressions those whose subqueries appear below the operator
 public record ExplainDescription(
-        String title, List<String> details, List<Expression> expressions, List<Operator> inputs) {
+        String title,
+        List<String> details,
+        List<Expression> expressions,
+        List<Operator> inputs,
+        List<Alternative> alternatives) {
+    /// An operator that takes over under some condition.
+    public record Alternative(String condition, Operator operator) {}
+
     static ExplainDescription of(String title, Operator... inputs) {
-        return new ExplainDescription(title, List.of(), List.of(), List.of(inputs));
+        return new ExplainDescription(title, List.of(), List.of(), List.of(inputs), List.of());
     }
 
     ExplainDescription withTitle(String newTitle) {
-        return new ExplainDescription(newTitle, details, expressions, inputs);
+        return new ExplainDescription(newTitle, details, expressions, inputs, alternatives);
     }
 
     /// Adds a line, unless `text` is empty.
     ExplainDescription with(String label, String text) {
-        return text.isEmpty()
-                ? this
-                : new ExplainDescription(
-                        title,
-                        Stream.concat(details.stream(), Stream.of(label + ": " + text)).toList(),
-                        expressions,
-                        inputs);
+        if (text.isEmpty()) return this;
+        List<String> lines = concat(details, List.of(label + ": " + text));
+        return new ExplainDescription(title, lines, expressions, inputs, alternatives);
     }
 
     ExplainDescription withConditions(String label, List<Expression> conditions) {
@@ -37,9 +41,16 @@ public record ExplainDescription(
 
     ExplainDescription using(List<Expression> more) {
         return new ExplainDescription(
-                title,
-                details,
-                Stream.concat(expressions.stream(), more.stream()).toList(),
-                inputs);
+                title, details, concat(expressions, more), inputs, alternatives);
+    }
+
+    ExplainDescription orElse(String condition, @Nullable Operator other) {
+        if (other == null) return this;
+        List<Alternative> all = concat(alternatives, List.of(new Alternative(condition, other)));
+        return new ExplainDescription(title, details, expressions, inputs, all);
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

@@ -35,6 +35,7 @@ public record HashLookup(
     @Override
     public ExplainDescription describe() {
         String title = match.buildKeys().isEmpty() ? "Materialize" : "Hash";
-        return match.describe(ExplainDescription.of(title, input));
+        return match.describe(ExplainDescription.of(title, input))
+                .orElse("If Too Large for Memory", indexed);
     }
 }

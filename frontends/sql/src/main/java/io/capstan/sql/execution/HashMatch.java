@@ -35,12 +35,16 @@ public record HashMatch(
     }
 
     ExplainDescription describe(ExplainDescription operator) {
+        return describe("Hash Cond", operator);
+    }
+
+    ExplainDescription describe(String label, ExplainDescription operator) {
         String equalities =
                 IntStream.range(0, buildKeys.size())
                         .mapToObj(i ->
                                 "(" + buildKeys.get(i).sql() + " = " + probeKeys.get(i).sql() + ")")
                         .collect(joining(" AND "));
-        return operator.with("Hash Cond", equalities)
+        return operator.with(label, equalities)
                 .using(buildKeys)
                 .using(probeKeys)
                 .withConditions("Join Filter", residual);

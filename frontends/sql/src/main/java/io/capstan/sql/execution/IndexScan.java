@@ -7,7 +7,9 @@ import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.ScanPages;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.type.Values;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -35,23 +37,42 @@ public record IndexScan(
 
     @Override
     public Supplier<@Nullable ScanPages> ranges(Execution execution, int demand) {
-        IndexRange.Bound from = evaluate(lower, execution);
-        IndexRange.Bound to = evaluate(upper, execution);
-        if ((lower != null && from == null)
-                || (upper != null && to == null)
-                || isInverted(from, to)) {
-            return () -> null;
-        }
+        IndexRange bounds = bounds(execution);
+        if (bounds == null) return () -> null;
         var prefixes = new KeyCombinations(index, prefix, execution);
         TableReader reader = table.reader(execution);
         return () -> {
-            @Nullable Object[] values = prefixes.next();
-            if (values == null) {
-                return null;
+            List<IndexRange> batch = new ArrayList<>();
+            for (var values = prefixes.next(); values != null; values = prefixes.next()) {
+                batch.add(range(values, bounds));
+                if (batch.size() == ReadAheadBatches.MAX_ROWS) break;
             }
-            var keys = new IndexRange(Arrays.asList(values), from, to);
-            return reader.pages(index, List.of(keys), table.used(), demand);
+            return batch.isEmpty() ? null : reader.pages(index, batch, table.used(), demand);
         };
+    }
+
+    /// The rows for all of these values of the prefix, instead of those of its own.
+    Cursor scanAll(Collection<@Nullable Object[]> prefixes, Execution execution) {
+        IndexRange bounds = bounds(execution);
+        if (bounds == null) return Cursor.EMPTY;
+        List<IndexRange> ranges = new ArrayList<>();
+        for (@Nullable Object[] values : prefixes) ranges.add(range(values, bounds));
+        return Pushdown.scan(table, index, ranges, conditions, execution);
+    }
+
+    private static IndexRange range(@Nullable Object[] prefix, IndexRange bounds) {
+        return new IndexRange(Arrays.asList(prefix), bounds.lower(), bounds.upper());
+    }
+
+    /// The range without a prefix; null if no value lies within it.
+    private @Nullable IndexRange bounds(Execution execution) {
+        IndexRange.Bound from = evaluate(lower, execution);
+        IndexRange.Bound to = evaluate(upper, execution);
+        return (lower != null && from == null)
+                        || (upper != null && to == null)
+                        || isInverted(from, to)
+                ? null
+                : new IndexRange(new ArrayList<>(), from, to);
     }
 
     private boolean isInverted(IndexRange.@Nullable Bound from, IndexRange.@Nullable Bound to) {
@@ -73,7 +94,10 @@ public record IndexScan(
     @Override
     public ExplainDescription describe() {
         return ExplainDescription.of(
-                        (index.backward() ? "Index Scan Backward using " : "Index Scan using ")
+                        (table.table().covers(index, table.used())
+                                        ? "Index Only Scan"
+                                        : "Index Scan")
+                                + (index.backward() ? " Backward using " : " using ")
                                 + index.name()
                                 + " on "
                                 + table.label())

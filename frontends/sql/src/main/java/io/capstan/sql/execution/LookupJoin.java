@@ -15,12 +15,12 @@ public record LookupJoin(
         SlotList leftSlots,
         KeyLookup right,
         List<Expression> conditions,
-        boolean outer,
+        JoinType type,
         int memorySlot)
         implements Operator {
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        int firstBatchRows = outer ? demand : Filter.withSpareRows(demand);
+        int firstBatchRows = type == JoinType.LEFT ? demand : Filter.withSpareRows(demand);
         var batch =
                 new ReadAheadBatches(
                         left.open(execution, firstBatchRows), leftSlots, memorySlot, execution);
@@ -32,12 +32,11 @@ public record LookupJoin(
             public boolean next() {
                 while (position < found.size() || nextBatch()) {
                     batch.load(position);
-                    if (right.load(found.get(position++), execution)
-                            && Filter.allHold(conditions, execution)) {
-                        return true;
-                    }
-                    if (outer) {
-                        right.table().slots().setNull(execution);
+                    boolean matched =
+                            right.load(found.get(position++), execution)
+                                    && Filter.allHold(conditions, execution);
+                    if (type.returnsRow(matched)) {
+                        if (!matched) right.table().slots().setNull(execution);
                         return true;
                     }
                 }
@@ -58,7 +57,7 @@ public record LookupJoin(
     @Override
     public ExplainDescription describe() {
         String title =
-                (outer ? "Lookup Left Join" : "Lookup Join")
+                type.title("Lookup")
                         + " using "
                         + right.index().name()
                         + " on "

@@ -5,7 +5,9 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
@@ -14,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A query inside an expression. It runs each time the expression is evaluated; the binder wraps an
-/// uncorrelated one in a [CachedExpression].
+/// A query inside an expression. It runs when the expression is evaluated, unless it knows the
+/// result for these outer values; the binder wraps an uncorrelated one in a [CachedExpression].
 ///
 /// @param number identifies the subquery in its statement
 /// @param operands the outer columns that the query reads, and what its rows are compared with
@@ -26,7 +28,8 @@ public record Subquery(
         Expression output,
         List<Expression> operands,
         Volatility volatility,
-        int memorySlot)
+        int memorySlot,
+        int resultsSlot)
         implements Expression {
     /// How the `output` of the rows becomes one value. For ANY and ALL, it is the comparison.
     public enum Kind {
@@ -46,6 +49,19 @@ public record Subquery(
 
     @Override
     public @Nullable Object evaluate(Execution execution) {
+        if (operands.isEmpty() || volatility == Volatility.VOLATILE) return run(execution);
+        for (Expression operand : operands) {
+            if (!(operand instanceof SlotValue)) return run(execution);
+        }
+        SubqueryResults results =
+                execution.get(resultsSlot) instanceof SubqueryResults earlier
+                        ? earlier
+                        : new SubqueryResults(execution.memory().newShare());
+        execution.set(resultsSlot, results);
+        return results.get(Expressions.evaluate(operands, execution), () -> run(execution));
+    }
+
+    private @Nullable Object run(Execution execution) {
         return switch (kind) {
             case SCALAR -> onlyValue(execution);
             case EXISTS -> root.open(execution, 1).next();

@@ -1,26 +1,64 @@
 package io.capstan.sql.plan;
 
+import io.capstan.sql.execution.BatchedScan;
 import io.capstan.sql.execution.Filter;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.expression.Expression;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// One way to produce some rows, with the planner's estimates.
 ///
-/// @param rows 1 only if there cannot be more
-/// @param cost of reading all rows, in the unit of [Costs]
-/// @param sorted whether the rows are in the order of the [WantedOrder]
-public record CandidatePlan(Operator operator, double rows, double cost, boolean sorted) {
-    CandidatePlan with(Operator replacement) {
-        return new CandidatePlan(replacement, rows, cost, sorted);
+/// @param sorted whether the rows are in the order of the [Goal]
+/// @param order the slots by which the rows ascend, with nulls last
+/// @param inputs the plans of the operators that `operator` runs
+public record CandidatePlan(
+        Operator operator,
+        Estimate estimate,
+        boolean sorted,
+        List<Integer> order,
+        List<CandidatePlan> inputs) {
+    static CandidatePlan of(Operator operator, Estimate estimate, CandidatePlan... inputs) {
+        return new CandidatePlan(operator, estimate, false, List.of(), List.of(inputs));
     }
 
-    CandidatePlan filter(List<Conjunct> conditions) {
-        return conditions.isEmpty()
-                ? this
-                : new CandidatePlan(
-                        Filter.of(operator, Conjunct.expressions(conditions)),
-                        Costs.rowsAfter(rows, conditions),
-                        cost,
-                        sorted);
+    public double rows() {
+        return estimate.rows();
+    }
+
+    /// An operator above this one that keeps the order of the rows.
+    CandidatePlan then(Operator above, Estimate result) {
+        return new CandidatePlan(above, result, sorted, order, List.of(this));
+    }
+
+    CandidatePlan then(Operator above) {
+        return then(above, estimate);
+    }
+
+    CandidatePlan withOrder(boolean isSorted, List<Integer> ascending) {
+        return new CandidatePlan(operator, estimate, isSorted, ascending, inputs);
+    }
+
+    CandidatePlan filter(List<Conjunct> conditions, Estimate result) {
+        if (conditions.isEmpty()) return this;
+        List<Expression> tests = Conjunct.expressions(conditions);
+        if (!(operator instanceof Filter earlier)) return then(new Filter(operator, tests), result);
+        List<Expression> all =
+                Stream.concat(earlier.conditions().stream(), tests.stream()).toList();
+        return then(new Filter(earlier.input(), all), result);
+    }
+
+    /// The scans within whose keys are known as soon as these slots are.
+    List<BatchedScan> scansKeyedBy(BitSet outerSlots) {
+        List<BatchedScan> scans = new ArrayList<>();
+        if (operator instanceof BatchedScan scan) {
+            var read = new BitSet();
+            scan.match().probeKeys().forEach(key -> key.addSlotsTo(read));
+            if (SlotSets.isSubset(read, outerSlots)) scans.add(scan);
+        }
+        for (CandidatePlan input : inputs) scans.addAll(input.scansKeyedBy(outerSlots));
+        return scans;
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.ArrayComparison;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
@@ -8,9 +9,11 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// One operand of the AND in WHERE or ON. The planner places each on its own, and compares them by
@@ -19,16 +22,26 @@ public final class Conjunct {
     private final Expression expression;
     private final BitSet slots;
     private final boolean isVolatile;
+    private final List<Subquery> subqueries = new ArrayList<>();
 
-    private Conjunct(Expression expression) {
+    Conjunct(Expression expression) {
         this.expression = expression;
         this.slots = Expressions.slots(expression);
         this.isVolatile = Expressions.isVolatile(expression);
+        Expressions.forEach(
+                expression,
+                node -> {
+                    if (node instanceof Subquery subquery) subqueries.add(subquery);
+                });
     }
 
     public static List<Conjunct> split(Expression expression) {
         if (expression instanceof LogicalExpression.And and) {
             return and.operands().stream().flatMap(operand -> split(operand).stream()).toList();
+        }
+        if (expression instanceof LogicalExpression.Or or) {
+            Optional<Expression> factored = Disjunctions.factor(or);
+            if (factored.isPresent()) return split(factored.get());
         }
         return Constant.TRUE.equals(expression) ? List.of() : List.of(new Conjunct(expression));
     }
@@ -38,10 +51,7 @@ public final class Conjunct {
         List<Expression> cheap = new ArrayList<>();
         List<Expression> expensive = new ArrayList<>();
         for (Conjunct condition : conditions) {
-            boolean late =
-                    condition.isVolatile
-                            || Expressions.anyMatch(
-                                    condition.expression, Subquery.class::isInstance);
+            boolean late = condition.isVolatile || !condition.subqueries.isEmpty();
             (late ? expensive : cheap).add(condition.expression);
         }
         cheap.addAll(expensive);
@@ -67,9 +77,26 @@ public final class Conjunct {
         return isVolatile;
     }
 
+    List<Subquery> subqueries() {
+        return subqueries;
+    }
+
+    /// Whether it has the same result whenever it sees the same row of `source`.
+    boolean isLocalTo(Source source) {
+        return !isVolatile && SlotSets.isSubset(slots, source.slots());
+    }
+
     /// Whether the condition certainly fails when all of `nullSlots` are null.
     boolean rejectsNulls(BitSet nullSlots) {
-        return isNull(expression, nullSlots);
+        return switch (expression) {
+            case LogicalExpression.Is test ->
+                    test.expected() == null
+                            && test.negated()
+                            && !test.operand().type().is(SqlType.RECORD)
+                            && isNull(test.operand(), nullSlots);
+            case ArrayComparison any -> !any.all() && isNull(any.left(), nullSlots);
+            default -> isNull(expression, nullSlots);
+        };
     }
 
     private static boolean isNull(Expression expression, BitSet nullSlots) {

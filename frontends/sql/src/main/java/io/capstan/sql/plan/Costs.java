@@ -1,50 +1,63 @@
 package io.capstan.sql.plan;
 
-import io.capstan.sql.expression.ArrayComparison;
-import io.capstan.sql.expression.Call;
-import io.capstan.sql.expression.Expression;
-import java.util.List;
-
-/// The planner's estimates. The unit of cost is one row of a scan. There are no statistics of
-/// values, so the numbers are set to prefer plans that stay tolerable when a table is large.
+/// What the steps of a plan cost. The unit is about a microsecond on one node with its data in
+/// memory.
 final class Costs {
-    static final double ROUND_TRIP = 20;
+    static final double ROUND_TRIP = 100;
 
-    /// One key in a batch of lookups, or one row found through a secondary index.
-    static final double FETCHED_ROW = 1.5;
+    /// A row or index entry that a shard reads and tests in a scan.
+    static final double SCANNED_ROW = 0.25;
 
-    /// Sorting or hashing one row.
-    static final double HELD_ROW = 1;
+    /// Sending and decoding one of them, and each of its bytes that the query uses.
+    static final double RETURNED_ROW = 0.1;
 
-    /// Looking at one row in memory.
-    static final double COMPARED_ROW = 0.1;
+    static final double RETURNED_BYTE = 0.004;
 
-    static final double EQUALITY_SELECTIVITY = 0.005;
-    static final double RANGE_SELECTIVITY = 0.2;
-    static final double OTHER_SELECTIVITY = 0.4;
+    /// One key or range in a batch, or one row that an index entry points to.
+    static final double SEEK = 4;
+
+    /// Putting a row into a hash table, and looking for one.
+    static final double HASHED_ROW = 0.25;
+
+    static final double PROBED_ROW = 0.08;
+
+    /// Testing, comparing or passing on one row in memory.
+    static final double HANDLED_ROW = 0.04;
+
+    /// Writing a row to the temporary file, merging it and reading it again.
+    static final double SPILLED_ROW = 1.5;
+
+    /// A hash table in the temporary file reads and decodes a block for each probe.
+    static final double SPILLED_PROBE = 20;
+
+    /// Added to a method that a setting such as `enable_hashjoin` has switched off.
+    static final double DISABLED = 1e10;
 
     /// Assumed for the size of a list, a LIMIT that is a parameter, and the runs of a subquery.
     static final double UNKNOWN_COUNT = 10;
 
-    /// A guess never goes below this. Only a certain single row justifies a rescan for each row.
-    static final double FEW_ROWS = 3;
+    private static final int HELD_ROW_BYTES = 160;
+    private static final int HEAP_BYTES_PER_BYTE = 4;
 
     private Costs() {}
 
-    static double rowsAfter(double rows, List<Conjunct> conditions) {
-        double remaining = rows;
-        for (Conjunct condition : conditions) {
-            remaining *= selectivity(condition.expression());
-        }
-        return Math.min(rows, Math.max(FEW_ROWS, remaining));
+    static double returning(double rows, int width) {
+        return rows * (RETURNED_ROW + width * RETURNED_BYTE);
     }
 
-    private static double selectivity(Expression condition) {
-        if (condition instanceof Call call && call.isInfix("=")) {
-            return EQUALITY_SELECTIVITY;
-        }
-        return condition instanceof ArrayComparison any && !any.all()
-                ? UNKNOWN_COUNT * EQUALITY_SELECTIVITY
-                : OTHER_SELECTIVITY;
+    /// An operator gets half of the statement's memory.
+    static boolean fits(Estimate held, long memoryBytes) {
+        return held.rows() * (HELD_ROW_BYTES + HEAP_BYTES_PER_BYTE * held.width())
+                <= memoryBytes / 2.0;
+    }
+
+    /// Sorting all rows to find the first `keptRows`.
+    static double sorting(Estimate input, double keptRows, long memoryBytes) {
+        Estimate kept = input.withRows(Math.min(keptRows, input.rows()));
+        double comparisons = StrictMath.log(kept.rows() + 1) / StrictMath.log(2);
+        return input.rows()
+                * (RETURNED_ROW
+                        + comparisons * HANDLED_ROW
+                        + (fits(kept, memoryBytes) ? 0 : SPILLED_ROW));
     }
 }

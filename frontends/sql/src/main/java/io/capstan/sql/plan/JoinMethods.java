@@ -1,85 +1,75 @@
 package io.capstan.sql.plan;
 
+import io.capstan.sql.execution.BatchedScan;
 import io.capstan.sql.execution.Filter;
-import io.capstan.sql.execution.FullJoin;
-import io.capstan.sql.execution.HashLookup;
-import io.capstan.sql.execution.HashMatch;
+import io.capstan.sql.execution.JoinType;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.LookupJoin;
 import io.capstan.sql.execution.NestedLoop;
 import io.capstan.sql.execution.Operator;
-import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.Expressions;
-import io.capstan.sql.expression.SlotList;
-import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses how to read a source whose conditions depend on other rows: with batched lookups by a
-/// unique key, again for each row (at best through an index), or once into a hash table.
+/// Offers the ways to join two sets: batched lookups by a unique key, a read for each left row (at
+/// best through an index, and batched too), a hash table of the right side, or a merge.
 final class JoinMethods {
     private final Planner planner;
     private final SlotAllocator slots;
+    private final JoinGraph graph;
+    private final MergeJoins merges;
+    private final double hashPenalty;
+    private final double loopPenalty;
 
-    /// A way to read a source repeatedly: `setupCost` is paid once, the cost of `pass` each time.
-    private record Access(CandidatePlan pass, double setupCost) {
-        double cost(double passes) {
-            return setupCost + passes * pass.cost();
-        }
-    }
+    /// A member is planned once for each list of conditions with which it is read repeatedly.
+    private record Pass(BitSet member, List<Conjunct> conditions, Goal.Passes passes) {}
 
-    JoinMethods(Planner planner) {
+    private final Map<Pass, CandidatePlan> passes = new LinkedHashMap<>();
+
+    JoinMethods(Planner planner, JoinGraph graph) {
         this.planner = planner;
         this.slots = planner.slots();
+        this.graph = graph;
+        merges = new MergeJoins(planner);
+        hashPenalty = planner.penalty("enable_hashjoin");
+        loopPenalty = planner.penalty("enable_nestloop");
     }
 
-    /// Plans the first member of a join. In a correlated subquery, even that is read repeatedly.
-    CandidatePlan first(Source source, List<Conjunct> conditions, WantedOrder goal) {
-        CandidatePlan direct = planner.planSource(source, conditions, goal);
-        boolean correlated = conditions.stream().anyMatch(condition -> !isLocal(condition, source));
-        if (!correlated || !source.dependencies().isEmpty() || !planner.comparesCandidates()) {
-            return direct;
-        }
-        Access hashed = hashed(source, conditions, direct);
-        if (Costs.UNKNOWN_COUNT * direct.cost() * goal.fractionOf(direct)
-                <= hashed.cost(Costs.UNKNOWN_COUNT)) {
-            return direct;
-        }
-        return new CandidatePlan(hashed.pass().operator(), direct.rows(), hashed.cost(1), false);
+    /// An inner join of two sets that both have plans of their own.
+    void joinSets(JoinedSet left, JoinedSet right, JoinedSet result) {
+        List<Conjunct> conditions = graph.between(left.members, right.members);
+        offerHashAndMerge(
+                JoinStep.of(left, right, result, JoinType.INNER, conditions, List.of()),
+                () -> null);
     }
 
-    CandidatePlan join(
-            CandidatePlan left,
-            BitSet leftSlots,
-            JoinList.Member member,
-            List<Conjunct> conditions,
-            WantedOrder goal) {
-        Source source = member.source();
-        boolean lateral = source.dependencies().intersects(leftSlots);
-        boolean compare = source instanceof Source.Stored || planner.comparesCandidates();
-        if (!lateral && !(compare && isRepeatable(source))) {
-            return loop(left, member, hashed(source, conditions, null));
+    /// A join with one more member, by that member's type of join.
+    void joinMember(JoinedSet left, JoinedSet right, JoinedSet result) {
+        JoinGraph.Node node = graph.nodes.get(right.members.nextSetBit(0));
+        List<Conjunct> ready = graph.between(left.members, right.members);
+        JoinStep step =
+                node.type() == JoinType.INNER
+                        ? JoinStep.of(left, right, result, JoinType.INNER, ready, List.of())
+                        : JoinStep.of(
+                                left,
+                                right,
+                                result,
+                                node.type(),
+                                node.joining(),
+                                node.type() == JoinType.LEFT ? ready : List.of());
+        if (node.isLateral()) {
+            offerLoops(step, node);
+            return;
         }
-        var direct = new Access(planner.planSource(source, conditions, WantedOrder.ALL_ROWS), 0);
-        Optional<CandidatePlan> batched =
-                lookupJoin(left, leftSlots, direct.pass().operator(), member.outer());
-        if (lateral || batched.isPresent()) {
-            return batched.orElseGet(() -> loop(left, member, direct));
-        }
-        Access hashed = hashed(source, conditions, direct.pass());
-        double passes =
-                Math.max(
-                        left.rows() * goal.fractionOf(left), Math.min(left.rows(), Costs.FEW_ROWS));
-        // Without a join condition, every pass would repeat exactly the same work.
-        boolean repeatsWork =
-                passes > 1 && conditions.stream().allMatch(condition -> isLocal(condition, source));
-        return loop(
-                left,
-                member,
-                repeatsWork || hashed.cost(passes) < direct.cost(passes) ? hashed : direct);
+        boolean comparable = node.source() instanceof Source.Stored || planner.comparesCandidates();
+        boolean repeatable = comparable && isRepeatable(node.source());
+        if (repeatable) offerLoops(step, node);
+        offerHashAndMerge(step, () -> repeatable ? indexed(step, node) : null);
     }
 
     /// Whether reading the source again gives the same rows and has no effects.
@@ -96,132 +86,163 @@ final class JoinMethods {
         };
     }
 
-    private Optional<CandidatePlan> lookupJoin(
-            CandidatePlan left, BitSet leftSlots, Operator right, boolean outer) {
-        Operator unfiltered = right instanceof Filter filter ? filter.input() : right;
-        if (!(unfiltered instanceof KeyLookup lookup)
-                || !lookup.hasOneKey()
-                || lookup.lock() != null) {
-            return Optional.empty();
+    /// The plan that finds the member's rows for one left row.
+    private CandidatePlan pass(JoinStep step, JoinGraph.Node node, Goal.Passes kind) {
+        if (node.isLateral() && !planner.comparesCandidates()) {
+            CandidatePlan all = step.right().cheapest().build();
+            return all.filter(step.conditions(), all.estimate());
         }
-        List<Expression> residual =
-                right instanceof Filter filter ? filter.conditions() : List.of();
+        return passes.computeIfAbsent(
+                new Pass(step.right().members, step.conditions(), kind),
+                _ ->
+                        planner.planSource(
+                                node.source(),
+                                Stream.concat(node.local().stream(), step.conditions().stream())
+                                        .toList(),
+                                passGoal(step, kind)));
+    }
+
+    private static Goal passGoal(JoinStep step, Goal.Passes kind) {
+        return Goal.firstRows(step.type().needsAllMatches() ? Double.POSITIVE_INFINITY : 1, kind);
+    }
+
+    private void offerLoops(JoinStep step, JoinGraph.Node node) {
+        for (JoinPath outer : step.left().paths) {
+            boolean once = outer.estimate().atMostOne();
+            Goal.Passes kind =
+                    node.isLateral()
+                            ? Goal.Passes.UNKNOWN
+                            : once ? Goal.Passes.ONE : Goal.Passes.JOINED;
+            CandidatePlan pass = pass(step, node, kind);
+            KeyLookup lookup = lookupIn(pass.operator());
+            if (lookup != null) offerLookups(step, outer, pass, lookup);
+            else
+                offerLoop(step, outer, pass, passGoal(step, kind).passCost(pass), node.isLateral());
+        }
+    }
+
+    private void offerLoop(
+            JoinStep step, JoinPath outer, CandidatePlan pass, double passCost, boolean lateral) {
+        boolean once = outer.estimate().atMostOne();
+        List<BatchedScan> scans = once ? List.of() : pass.scansKeyedBy(step.left().slots);
+        // Without an index, each row beyond the estimate would cost a whole scan.
+        if (!once
+                && !lateral
+                && scans.isEmpty()
+                && passCost > step.right().cheapest().estimate().total() / 2) return;
+        double rows =
+                once || !scans.isEmpty()
+                        ? step.left().rows
+                        : Math.max(step.left().rows, Costs.UNKNOWN_COUNT);
+        double setup = pass.estimate().setup();
+        double before = loopPenalty + setup + scans.size() * Costs.ROUND_TRIP + passCost;
+        Estimate estimate =
+                step.estimate(
+                        outer.estimate(),
+                        before,
+                        setup,
+                        (rows - 1) * passCost,
+                        pass.estimate().atMostOne());
+        step.offer(
+                outer,
+                estimate,
+                left ->
+                        loop(
+                                step,
+                                planner.subqueries().prefetch(left, step.left().slots, scans),
+                                pass,
+                                estimate));
+    }
+
+    private CandidatePlan loop(
+            JoinStep step, CandidatePlan left, CandidatePlan right, Estimate estimate) {
         var join =
-                new LookupJoin(
+                new NestedLoop(
                         left.operator(),
-                        slots.usedAmong(leftSlots),
-                        lookup,
-                        residual,
-                        outer,
-                        slots.allocate());
-        double cost = left.cost() + Costs.ROUND_TRIP + left.rows() * Costs.FETCHED_ROW;
-        return Optional.of(new CandidatePlan(join, left.rows(), cost, left.sorted()));
-    }
-
-    private CandidatePlan loop(CandidatePlan left, JoinList.Member member, Access right) {
-        SlotList nullExtended = member.outer() ? slots.usedAmong(member.source().slots()) : null;
-        var join = new NestedLoop(left.operator(), right.pass().operator(), nullExtended);
-        return new CandidatePlan(
-                join,
-                left.rows() * right.pass().rows(),
-                left.cost() + right.cost(left.rows()),
-                left.sorted());
-    }
-
-    private Access hashed(
-            Source source, List<Conjunct> conditions, @Nullable CandidatePlan direct) {
-        List<Conjunct> joining = new ArrayList<>(conditions);
-        CandidatePlan input =
-                planner.planSource(
-                        source,
-                        Conjunct.take(joining, condition -> isLocal(condition, source)),
-                        WantedOrder.ALL_ROWS);
-        HashMatch match = match(source.slots(), Conjunct.expressions(joining));
-        var lookup =
-                new HashLookup(
-                        input.operator(),
-                        slots.usedAmong(source.slots()),
-                        match,
-                        slots.newCache(source.dependencies()),
-                        direct != null && usesIndex(source, conditions, match, direct, input)
-                                ? direct.operator()
-                                : null);
-        double rows = Costs.rowsAfter(input.rows(), joining);
-        double compared = match.buildKeys().isEmpty() ? input.rows() : rows;
-        return new Access(
-                new CandidatePlan(lookup, rows, compared * Costs.COMPARED_ROW, false),
-                input.cost() + input.rows() * Costs.HELD_ROW);
-    }
-
-    /// Whether `direct` reads less than the whole `input`. If the join has keys, an index that only
-    /// serves another condition, such as `<`, does not count.
-    private boolean usesIndex(
-            Source source,
-            List<Conjunct> conditions,
-            HashMatch match,
-            CandidatePlan direct,
-            CandidatePlan input) {
-        if (direct.cost() >= input.cost()) {
-            return false;
-        }
-        if (!(source instanceof Source.Stored)
-                || match.buildKeys().isEmpty()
-                || match.residual().isEmpty()) {
-            return true;
-        }
-        List<Conjunct> keys = new ArrayList<>(conditions);
-        keys.removeIf(condition -> match.residual().contains(condition.expression()));
-        return planner.planSource(source, keys, WantedOrder.ALL_ROWS).cost() < input.cost();
-    }
-
-    CandidatePlan fullJoin(Source.Join join) {
-        CandidatePlan left = planner.planSource(join.left(), List.of(), WantedOrder.ALL_ROWS);
-        CandidatePlan right = planner.planSource(join.right(), List.of(), WantedOrder.ALL_ROWS);
-        HashMatch match = match(join.right().slots(), Conjunct.expressions(join.conditions()));
-        var operator =
-                new FullJoin(
-                        left.operator(),
-                        slots.usedAmong(join.left().slots()),
                         right.operator(),
-                        slots.usedAmong(join.right().slots()),
-                        match,
-                        slots.allocate());
-        return new CandidatePlan(
-                operator,
-                left.rows() + right.rows(),
-                left.cost() + right.cost() + right.rows() * Costs.HELD_ROW,
-                false);
+                        step.type(),
+                        slots.usedAmong(step.right().slots));
+        return CandidatePlan.of(join, estimate, left, right);
     }
 
-    private static boolean isLocal(Conjunct condition, Source source) {
-        return !condition.isVolatile() && SlotSets.isSubset(condition.slots(), source.slots());
+    /// The lookup, if the operator only reads one row by its key and tests it.
+    private static @Nullable KeyLookup lookupIn(Operator operator) {
+        return switch (operator) {
+            case BatchedScan batched -> lookupIn(batched.single());
+            case Filter(KeyLookup lookup, _) -> lookupIn(lookup);
+            case KeyLookup lookup when lookup.hasOneKey() && lookup.lock() == null -> lookup;
+            default -> null;
+        };
     }
 
-    private static HashMatch match(BitSet buildSlots, List<Expression> conditions) {
-        var match = new HashMatch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        for (Expression condition : conditions) {
-            boolean isKey =
-                    condition instanceof Call call
-                            && call.isInfix("=")
-                            && !Expressions.isVolatile(call)
-                            && (addKey(match, call.operands(), buildSlots)
-                                    || addKey(match, call.operands().reversed(), buildSlots));
-            if (!isKey) {
-                match.residual().add(condition);
-            }
+    private void offerLookups(JoinStep step, JoinPath outer, CandidatePlan pass, KeyLookup lookup) {
+        Operator single =
+                pass.operator() instanceof BatchedScan batched ? batched.single() : pass.operator();
+        List<Expression> residual =
+                single instanceof Filter filter ? filter.conditions() : List.of();
+        int trips = lookup.index().primary() ? 1 : 2;
+        Estimate estimate =
+                step.estimate(
+                        outer.estimate(),
+                        loopPenalty + trips * Costs.ROUND_TRIP,
+                        0,
+                        trips * step.left().rows * Costs.SEEK,
+                        true);
+        step.offer(
+                outer,
+                estimate,
+                left ->
+                        CandidatePlan.of(
+                                new LookupJoin(
+                                        left.operator(),
+                                        slots.usedAmong(step.left().slots),
+                                        lookup,
+                                        residual,
+                                        step.type(),
+                                        slots.allocate()),
+                                estimate,
+                                left));
+    }
+
+    /// The plan that takes over if a hash table turns out too large: one whose index serves a key.
+    private @Nullable CandidatePlan indexed(JoinStep step, JoinGraph.Node node) {
+        CandidatePlan repeated = pass(step, node, Goal.Passes.JOINED);
+        boolean usesKey =
+                step.match().buildKeys().isEmpty()
+                        ? repeated.estimate().total()
+                                < step.right().cheapest().estimate().total() / 2
+                        : lookupIn(repeated.operator()) != null
+                                || !repeated.scansKeyedBy(step.left().slots).isEmpty();
+        return usesKey ? pass(step, node, Goal.Passes.ONE) : null;
+    }
+
+    private void offerHashAndMerge(JoinStep step, Supplier<@Nullable CandidatePlan> indexed) {
+        JoinPath build = step.right().cheapest();
+        var table = new HashedRows(planner, build.estimate(), step.match());
+        double before =
+                (step.match().buildKeys().isEmpty() ? loopPenalty : hashPenalty)
+                        + table.buildCost();
+        double setup =
+                step.right().dependencies.isEmpty() ? table.buildCost() : build.estimate().setup();
+        double probing = step.left().rows * table.probeCost();
+        for (JoinPath outer : step.left().paths) {
+            Estimate estimate =
+                    step.estimate(
+                            outer.estimate(), before, setup, probing, build.estimate().atMostOne());
+            step.offer(
+                    outer,
+                    estimate,
+                    left ->
+                            loop(
+                                    step,
+                                    left,
+                                    table.plan(
+                                            build.build(),
+                                            step.right().slots,
+                                            step.right().dependencies,
+                                            table.fits() ? indexed.get() : null),
+                                    estimate));
         }
-        return match;
-    }
-
-    static boolean addKey(HashMatch match, List<Expression> sides, BitSet buildSlots) {
-        BitSet first = Expressions.slots(sides.getFirst());
-        if (first.isEmpty()
-                || !SlotSets.isSubset(first, buildSlots)
-                || Expressions.slots(sides.getLast()).intersects(buildSlots)) {
-            return false;
-        }
-        match.buildKeys().add(sides.getFirst());
-        match.probeKeys().add(sides.getLast());
-        return true;
+        merges.offer(step, !table.fits() || hashPenalty > 0);
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Filter;
+import io.capstan.sql.execution.JoinType;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.KeyValues;
 import io.capstan.sql.execution.LockRows;
@@ -16,7 +17,24 @@ record LockPlanner(
         Planner planner, Source from, List<Conjunct> where, List<LogicalQuery.TableLock> locks) {
     /// For UPDATE and DELETE. A row that is named by its key is locked even if it then fails
     /// another condition.
-    Operator forWrite(Operator rows) {
+    CandidatePlan forWrite(CandidatePlan rows) {
+        return locked(rows, forWrite(rows.operator()));
+    }
+
+    CandidatePlan forSelect(CandidatePlan rows, SlotList slots) {
+        return locked(rows, forSelect(rows.operator(), slots));
+    }
+
+    private static CandidatePlan locked(CandidatePlan rows, Operator locking) {
+        Estimate found = rows.estimate();
+        return rows.then(
+                locking,
+                locking instanceof LockRows
+                        ? found.after(Costs.ROUND_TRIP).plus(found.rows() * Costs.SEEK)
+                        : found);
+    }
+
+    private Operator forWrite(Operator rows) {
         if (rows instanceof KeyLookup lookup && isByPrimaryKey(lookup)) {
             return lookup.locking(RowLock.FOR_WRITE);
         }
@@ -28,7 +46,7 @@ record LockPlanner(
         return lockEach(rows, planner.slots().usedAmong(from.slots()));
     }
 
-    Operator forSelect(Operator rows, SlotList slots) {
+    private Operator forSelect(Operator rows, SlotList slots) {
         if (rows instanceof KeyLookup lookup && isByPrimaryKey(lookup) && lookup.hasOneKey()) {
             return lookup.locking(locks.getFirst().lock());
         }
@@ -43,7 +61,7 @@ record LockPlanner(
         JoinList joins = JoinList.of(from, where);
         List<LockRows.OuterJoin> outerJoins =
                 joins.members().stream()
-                        .filter(JoinList.Member::outer)
+                        .filter(member -> member.type() == JoinType.LEFT)
                         .map(this::outerJoin)
                         .toList();
         var recheck = new LockRows.Recheck(outerJoins, Conjunct.expressions(joins.conditions()));

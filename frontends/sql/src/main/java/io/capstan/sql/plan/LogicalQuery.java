@@ -6,7 +6,10 @@ import io.capstan.sql.execution.Limit;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.WindowAggregate;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.relation.RowLock;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,6 +66,51 @@ public record LogicalQuery(
                 locks,
                 limit,
                 isVolatile);
+    }
+
+    LogicalQuery withWhere(List<Conjunct> conditions) {
+        return new LogicalQuery(
+                from,
+                conditions,
+                grouping,
+                windows,
+                setCalls,
+                outputs,
+                order,
+                distinct,
+                locks,
+                limit,
+                isVolatile);
+    }
+
+    /// A query that has a row exactly if this one has, and perhaps computes less.
+    LogicalQuery forExistence() {
+        if (grouping != null || !windows.isEmpty() || !setCalls.isEmpty() || isVolatile)
+            return this;
+        boolean needsOneRow =
+                limit == null
+                        || (Constant.NULL.equals(limit.offset())
+                                && limit.count()
+                                        instanceof Conversion(Constant(Long rows, _), _, _, _)
+                                && rows > 0);
+        return needsOneRow
+                ? new LogicalQuery(
+                        from, where, null, windows, setCalls, List.of(), List.of(), null, locks,
+                        null, false)
+                : this;
+    }
+
+    /// Whether only WHERE may read an outer row, and its conditions can as well be applied last.
+    boolean canBeJoined() {
+        return acceptsConditions()
+                && grouping == null
+                && distinct == null
+                && setCalls.isEmpty()
+                && order.isEmpty()
+                && from.dependencies().isEmpty()
+                && outputs.stream()
+                        .allMatch(output ->
+                                SlotSets.isSubset(Expressions.slots(output.value()), from.slots()));
     }
 
     public boolean onlyFiltersAndJoins() {

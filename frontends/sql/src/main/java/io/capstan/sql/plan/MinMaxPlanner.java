@@ -1,9 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.AggregateCall;
-import io.capstan.sql.execution.Filter;
 import io.capstan.sql.execution.FirstRows;
-import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.LogicalExpression;
@@ -15,7 +13,8 @@ import java.util.Optional;
 /// Plans the input of a query whose only aggregates are `min` and `max` of indexed columns. Each
 /// needs just one row from an end of its index, and the rows of the others do not change its
 /// result.
-record MinMaxPlanner(Planner planner, LogicalQuery query, List<Conjunct> where) {
+record MinMaxPlanner(
+        Planner planner, LogicalQuery query, List<Conjunct> where, Goal.Passes passes) {
     Optional<CandidatePlan> plan() {
         LogicalQuery.Grouping grouping = query.grouping();
         if (grouping == null
@@ -24,23 +23,28 @@ record MinMaxPlanner(Planner planner, LogicalQuery query, List<Conjunct> where) 
                 || !(query.from() instanceof Source.Stored)) {
             return Optional.empty();
         }
-        List<Operator> ends = new ArrayList<>();
+        List<CandidatePlan> ends = new ArrayList<>();
         for (AggregateCall call : grouping.aggregates()) {
-            Optional<Operator> end = extremeFirst(call);
+            Optional<CandidatePlan> end = extremeFirst(call);
             if (end.isEmpty()) {
                 return Optional.empty();
             }
             ends.add(end.get());
         }
+        double cost =
+                ends.stream().mapToDouble(end -> end.estimate().repeated(1 / end.rows())).sum();
         return Optional.of(
-                new CandidatePlan(
-                        new FirstRows(ends),
-                        Costs.FEW_ROWS,
-                        ends.size() * Costs.ROUND_TRIP,
-                        false));
+                CandidatePlan.of(
+                        new FirstRows(ends.stream().map(CandidatePlan::operator).toList()),
+                        Estimate.of(
+                                ends.size(),
+                                planner.estimator().width(query.from().slots()),
+                                cost,
+                                cost),
+                        ends.toArray(new CandidatePlan[0])));
     }
 
-    private Optional<Operator> extremeFirst(AggregateCall call) {
+    private Optional<CandidatePlan> extremeFirst(AggregateCall call) {
         boolean isMax = call.function().name().equals("max");
         if (!(isMax || call.function().name().equals("min"))
                 || !Constant.TRUE.equals(call.filter())
@@ -49,14 +53,13 @@ record MinMaxPlanner(Planner planner, LogicalQuery query, List<Conjunct> where) 
         }
         CandidatePlan rows =
                 planner.planFrom(
-                        query.from(),
-                        where,
-                        new WantedOrder(List.of(new Ordering(column, isMax, isMax)), 1));
+                        JoinList.of(query.from(), where),
+                        new Goal(List.of(new Ordering(column, isMax, isMax)), 1, passes));
         return rows.sorted()
                 ? Optional.of(
-                        Filter.of(
-                                rows.operator(),
-                                List.of(new LogicalExpression.Is(column, null, true))))
+                        rows.filter(
+                                Conjunct.split(new LogicalExpression.Is(column, null, true)),
+                                rows.estimate()))
                 : Optional.empty();
     }
 }

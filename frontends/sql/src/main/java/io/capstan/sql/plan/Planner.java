@@ -1,26 +1,20 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Distinct;
-import io.capstan.sql.execution.HashLookup;
-import io.capstan.sql.execution.HashMatch;
-import io.capstan.sql.execution.HashedSubquery;
 import io.capstan.sql.execution.Operator;
-import io.capstan.sql.execution.SourceOperator;
-import io.capstan.sql.execution.StateCache;
-import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.TableColumns;
-import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.relation.BaseTable;
-import io.capstan.sql.relation.Index;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.RowLock;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.OptionalDouble;
 
 /// Plans the queries of one statement. Each source gets the conditions that it can check, so they
 /// reach the indexes also through joins, subqueries and views.
@@ -29,38 +23,52 @@ public final class Planner {
     /// grows exponentially with nested views, and takes the first that works.
     private static final int MAX_COMPARED_CANDIDATES = 5_000;
 
-    private final SlotAllocator slots;
-    private final Runnable interruptCheck;
-    private int candidates;
+    /// Comparing the methods of this many joins counts like one candidate.
+    private static final int JOINS_PER_CANDIDATE = 8;
 
-    public Planner(SlotAllocator slots, Runnable interruptCheck) {
+    private final SlotAllocator slots;
+    private final Namespace names;
+    private final Optional<PlanningContext> context;
+    private final Estimates estimates = new Estimates();
+    private final Estimator estimator;
+    private final TrialEvaluation trial;
+    private final Subqueries subqueries;
+    private int candidates;
+    private int joins;
+
+    public Planner(SlotAllocator slots, Namespace names) {
         this.slots = slots;
-        this.interruptCheck = interruptCheck;
+        this.names = names;
+        context = names.planning();
+        estimator = new Estimator(context, slots, estimates);
+        trial = new TrialEvaluation(context, slots);
+        subqueries = new Subqueries(slots, estimates);
+    }
+
+    public Estimates estimates() {
+        return estimates;
+    }
+
+    /// Announces a table, so that the statistics of its columns are found wherever they are read.
+    public void noteTable(Source.Stored table) {
+        estimator.add(table);
+    }
+
+    public Subqueries subqueries() {
+        return subqueries;
     }
 
     public CandidatePlan plan(LogicalQuery query) {
-        return new SelectPlanner(this, query).plan(List.of(), WantedOrder.ALL_ROWS);
+        return plan(query, Double.POSITIVE_INFINITY);
     }
 
-    /// Keeps the rows of an uncorrelated subquery, for an expression that applies `test` to them.
-    /// IN and NOT IN get a hash table.
-    public Operator keepRows(
-            Operator query, SlotList columns, Subquery.Kind kind, Expression test) {
-        boolean all = kind == Subquery.Kind.ALL;
-        var match = new HashMatch(new ArrayList<>(), new ArrayList<>(), List.of());
-        boolean combined =
-                all ? test instanceof LogicalExpression.Or : test instanceof LogicalExpression.And;
-        StateCache cache = slots.newCache(new BitSet());
-        for (Expression pair : combined ? test.operands() : List.of(test)) {
-            if (!(kind != Subquery.Kind.SCALAR
-                    && pair instanceof Call call
-                    && call.isInfix(all ? "<>" : "=")
-                    && JoinMethods.addKey(match, call.operands().reversed(), columns.toSet()))) {
-                var everyRow = new HashMatch(List.of(), List.of(), List.of());
-                return new HashLookup(query, columns, everyRow, cache, null);
-            }
-        }
-        return new HashedSubquery(query, columns, match, cache);
+    /// For a caller that reads at most `wantedRows`.
+    public CandidatePlan plan(LogicalQuery query, double wantedRows) {
+        CandidatePlan plan =
+                new SelectPlanner(this, query)
+                        .plan(List.of(), Goal.firstRows(wantedRows, Goal.Passes.UNKNOWN));
+        estimates.addQuery(plan);
+        return plan;
     }
 
     /// Plans the rows that UPDATE or DELETE changes in `target`, which is part of `from`.
@@ -71,91 +79,97 @@ public final class Planner {
                         from,
                         where,
                         List.of(new LogicalQuery.TableLock(target, RowLock.FOR_WRITE)));
-        Operator locked = locking.forWrite(planFrom(from, where, WantedOrder.ALL_ROWS).operator());
-        return from instanceof Source.Stored
-                ? locked
-                : new Distinct(
-                        locked,
-                        slots.usedAmong(from.slots()),
-                        target.primaryKey(),
-                        slots.allocate());
+        CandidatePlan plan = locking.forWrite(planFrom(JoinList.of(from, where), Goal.ALL_ROWS));
+        if (!(from instanceof Source.Stored))
+            plan =
+                    plan.then(
+                            new Distinct(
+                                    plan.operator(),
+                                    slots.usedAmong(from.slots()),
+                                    target.primaryKey(),
+                                    slots.allocate()));
+        estimates.addQuery(plan);
+        return plan.operator();
+    }
+
+    /// The rows of a function in FROM, if its arguments tell them.
+    public OptionalDouble rowsOf(ProjectSet.SetCall call) {
+        List<Expression> arguments = call.arguments();
+        if (call.function().name().equals("generate_series")
+                && arguments.size() == 2
+                && trial.constant(arguments.getFirst()).orElse(null) instanceof Long first
+                && trial.constant(arguments.getLast()).orElse(null) instanceof Long last)
+            return OptionalDouble.of(last.doubleValue() - first.doubleValue() + 1);
+        return call.function().name().equals("unnest")
+                ? OptionalDouble.of(Selectivity.expectedLength(arguments.getFirst()))
+                : OptionalDouble.empty();
     }
 
     SlotAllocator slots() {
         return slots;
     }
 
+    Estimator estimator() {
+        return estimator;
+    }
+
+    FunctionCatalog functions() {
+        return names.functions();
+    }
+
+    Selectivity selectivity(BitSet own) {
+        return new Selectivity(estimator, trial, own);
+    }
+
+    long memoryBytes() {
+        return context.isPresent() ? context.get().memoryLimitBytes() : Long.MAX_VALUE;
+    }
+
+    double penalty(String setting) {
+        return context.isEmpty() || context.get().isEnabled(setting) ? 0 : Costs.DISABLED;
+    }
+
     boolean comparesCandidates() {
         return candidates < MAX_COMPARED_CANDIDATES;
     }
 
-    CandidatePlan planFrom(Source from, List<Conjunct> conditions, WantedOrder goal) {
-        return new JoinOrder(this, JoinList.of(from, conditions), goal).plan();
+    void countJoin() {
+        if (++joins % JOINS_PER_CANDIDATE == 0) countCandidate();
+    }
+
+    private void countCandidate() {
+        if (candidates++ > 0) names.typeContext().checkInterrupt();
+    }
+
+    CandidatePlan planFrom(JoinList list, Goal goal) {
+        return new FromPlanner(this, goal).plan(list);
     }
 
     /// Plans one pass over the rows of `source` for which `conditions` hold. They may read slots
     /// outside the source, which stay the same during the pass.
-    CandidatePlan planSource(Source source, List<Conjunct> conditions, WantedOrder goal) {
-        if (candidates++ > 0) {
-            interruptCheck.run();
-        }
+    CandidatePlan planSource(Source source, List<Conjunct> conditions, Goal goal) {
+        countCandidate();
         return switch (source) {
-            case Source.Stored stored -> planTable(stored, conditions, goal);
+            case Source.Stored stored ->
+                    goal.cheapest(
+                            new TablePlanner(this, stored, conditions, goal)
+                                    .candidates(new BitSet()));
             case Source.Derived derived -> planDerived(derived, conditions, goal);
-            case Source.Fixed fixed ->
-                    new CandidatePlan(fixed.operator(), fixed.rows(), fixed.rows(), false)
-                            .filter(conditions);
+            case Source.Fixed fixed -> filter(planFixed(fixed), conditions, source.slots());
             case Source.Join join when join.kind() == Source.JoinKind.FULL ->
-                    new JoinMethods(this).fullJoin(join).filter(conditions);
-            case Source.Join join -> planFrom(join, conditions, goal);
+                    filter(new FromPlanner(this, goal).fullJoin(join), conditions, source.slots());
+            case Source.Join join -> planFrom(JoinList.of(join, conditions), goal);
         };
     }
 
-    private CandidatePlan planTable(
-            Source.Stored source, List<Conjunct> conditions, WantedOrder goal) {
-        TableColumns table = columnsOf(source);
-        // A cached plan outlives the time when a table was small.
-        double rows =
-                (double) Math.max(source.table().estimatedRows(), BaseTable.DEFAULT_ESTIMATED_ROWS);
-        CandidatePlan best = null;
-        for (Index index : indexesFor(source.table(), goal)) {
-            Optional<CandidatePlan> candidate =
-                    new IndexMatch(source, table, index, conditions).candidate(rows, goal);
-            if (candidate.isPresent()) {
-                best = goal.cheaper(best, candidate.get());
-            }
-        }
-        return best != null
-                ? best
-                : new CandidatePlan(
-                                new SourceOperator.OfTable(table),
-                                rows,
-                                Costs.ROUND_TRIP + rows,
-                                false)
-                        .filter(conditions);
+    private CandidatePlan planFixed(Source.Fixed source) {
+        double cost = estimates.costWithin(source.operator()) + source.rows() * Costs.RETURNED_ROW;
+        return CandidatePlan.of(
+                source.operator(),
+                Estimate.of(source.rows(), estimator.width(source.slots()), 0, cost));
     }
 
-    /// Reading backwards takes more round trips, so it pays only for a query that stops early.
-    private static List<Index> indexesFor(BaseTable table, WantedOrder goal) {
-        if (goal.order().isEmpty() || Double.isInfinite(goal.rows())) {
-            return table.indexes();
-        }
-        return Stream.concat(
-                        table.indexes().stream(), table.indexes().stream().map(Index::reversed))
-                .toList();
-    }
-
-    TableColumns columnsOf(Source.Stored source) {
-        var used = new BitSet();
-        for (int i = 0; i < source.columns().size(); i++) {
-            used.set(i, slots.isUsed(source.columns().get(i).slot()));
-        }
-        return new TableColumns(
-                source.table(), source.alias(), SlotList.of(source.columns()), used);
-    }
-
-    private CandidatePlan planDerived(
-            Source.Derived source, List<Conjunct> conditions, WantedOrder goal) {
+    private CandidatePlan planDerived(Source.Derived source, List<Conjunct> conditions, Goal goal) {
         LogicalQuery query = source.query();
         BitSet computed = SlotSets.difference(source.slots(), query.from().slots());
         List<Conjunct> outside = new ArrayList<>(conditions);
@@ -166,6 +180,34 @@ public final class Planner {
                                 query.acceptsConditions()
                                         && !condition.isVolatile()
                                         && !condition.slots().intersects(computed));
-        return new SelectPlanner(this, query).plan(inside, goal).filter(outside);
+        CandidatePlan rows = new SelectPlanner(this, query).plan(inside, goal);
+        if (outside.isEmpty()) return rows;
+        return rows.filter(
+                outside, rows.estimate().filtered(selectivity(source.slots()).of(outside)));
+    }
+
+    /// Keeps the rows that satisfy the conditions. `row` must be all slots that the input writes.
+    CandidatePlan filter(CandidatePlan input, List<Conjunct> conditions, BitSet row) {
+        if (conditions.isEmpty()) return input;
+        List<Expression> tests = Conjunct.expressions(conditions);
+        Estimate all = input.estimate();
+        Estimate tested =
+                all.plus(all.rows() * Costs.HANDLED_ROW + subqueries.cost(tests, all.rows()));
+        return subqueries
+                .prefetchFor(tests, input, row)
+                .filter(
+                        conditions,
+                        all.atMostOne()
+                                ? tested
+                                : tested.filtered(selectivity(row).of(conditions)));
+    }
+
+    TableColumns columnsOf(Source.Stored source) {
+        var used = new BitSet();
+        for (int i = 0; i < source.columns().size(); i++) {
+            used.set(i, slots.isUsed(source.columns().get(i).slot()));
+        }
+        return new TableColumns(
+                source.table(), source.alias(), SlotList.of(source.columns()), used);
     }
 }

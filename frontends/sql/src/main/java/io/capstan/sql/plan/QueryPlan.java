@@ -5,16 +5,10 @@ import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.relation.RowCursor;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A query that is ready to run, any number of times.
 public record QueryPlan(List<OutputColumn> columns, Subplan subplan) {
     public RowCursor open(Execution execution) {
         return subplan.open(execution, Operator.ALL_ROWS);
-    }
-
-    /// The lines of EXPLAIN, with the row counts of `analyzed` if it is given.
-    public List<String> explain(@Nullable Execution analyzed) {
-        return PlanPrinter.print(subplan.root(), analyzed);
     }
 }

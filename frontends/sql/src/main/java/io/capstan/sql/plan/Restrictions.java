@@ -6,23 +6,21 @@ import io.capstan.sql.expression.ArrayComparison;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
-import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
-import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the conditions of a query say about one column, in the forms that an index can use.
+/// What the conditions of a query say about one part of a key, in the forms that an index can use.
 final class Restrictions {
-    private static final List<String> COMPARISONS = List.of("<", "<=", "=", ">=", ">");
+
     private static final char LAST_ASCII = 0x7f;
 
-    private final SlotValue column;
+    private final KeyPart column;
     private final BitSet tableSlots;
     private @Nullable Equality equality;
     private @Nullable Range lower;
@@ -36,14 +34,11 @@ final class Restrictions {
     /// The column is above or below a value.
     record Range(IndexScan.Bound bound, Conjunct condition) {}
 
-    /// `column operator value`.
-    private record Comparison(String operator, Expression value) {}
-
-    Restrictions(SlotValue column, BitSet tableSlots, List<Conjunct> conditions) {
+    Restrictions(KeyPart column, BitSet tableSlots, List<Conjunct> conditions) {
         this.column = column;
         this.tableSlots = tableSlots;
         for (Conjunct condition : conditions) {
-            if (condition.slots().get(column.slot()) && !condition.isVolatile()) {
+            if (column.mayOccurIn(condition) && !condition.isVolatile()) {
                 add(condition);
             }
         }
@@ -78,7 +73,7 @@ final class Restrictions {
         } else if (expression instanceof Call like
                 && like.isInfix("~~")
                 && isColumn(like.operands().getFirst())) {
-            addLikePrefix(like.operands().getLast(), condition);
+            addLikePrefix(like.operands().getFirst(), like.operands().getLast(), condition);
         }
     }
 
@@ -132,8 +127,8 @@ final class Restrictions {
     }
 
     /// `LIKE 'ab%'` lies between 'ab' and 'ac', because text is ordered by its bytes.
-    private void addLikePrefix(Expression pattern, Conjunct condition) {
-        if (!isPlainText(column.type()) || !(pattern instanceof Constant(String text, _))) {
+    private void addLikePrefix(Expression subject, Expression pattern, Conjunct condition) {
+        if (!Columns.isPlainText(column.type()) || !(pattern instanceof Constant(String text, _))) {
             return;
         }
         int length =
@@ -141,60 +136,36 @@ final class Restrictions {
         if (length > 0) {
             String successor = text.substring(0, length - 1) + (char) (text.charAt(length - 1) + 1);
             addComparison(
-                    new Comparison(">=", new Constant(text.substring(0, length), SqlType.TEXT)),
+                    new Comparison(
+                            subject, ">=", new Constant(text.substring(0, length), SqlType.TEXT)),
                     condition);
-            addComparison(new Comparison("<", new Constant(successor, SqlType.TEXT)), condition);
+            addComparison(
+                    new Comparison(subject, "<", new Constant(successor, SqlType.TEXT)), condition);
         }
     }
 
     private @Nullable Comparison comparison(Expression expression) {
-        if (isColumn(expression)) {
-            return new Comparison("=", Constant.TRUE);
-        }
-        if (expression instanceof LogicalExpression.Not not && isColumn(not.operand())) {
-            return new Comparison("=", new Constant(false, SqlType.BOOL));
-        }
-        if (!(expression instanceof Call call) || !COMPARISONS.contains(call.function().name())) {
-            return null;
-        }
-        String operator = call.function().name();
-        Expression left = call.operands().getFirst();
-        Expression right = call.operands().getLast();
-        if (isColumn(left) && isKey(right, right.type())) {
-            return new Comparison(operator, right);
-        }
-        String mirrored = COMPARISONS.reversed().get(COMPARISONS.indexOf(operator));
-        return isColumn(right) && isKey(left, left.type()) ? new Comparison(mirrored, left) : null;
+        if (isColumn(expression)) return new Comparison(expression, "=", Constant.TRUE);
+        if (expression instanceof LogicalExpression.Not not && isColumn(not.operand()))
+            return new Comparison(not.operand(), "=", new Constant(false, SqlType.BOOL));
+        Comparison found = Comparison.of(expression, tableSlots);
+        return found != null
+                        && (found.isEquality() || found.isRange())
+                        && isColumn(found.subject())
+                        && Columns.sortAlike(found.value().type(), column.type())
+                ? found
+                : null;
     }
 
     private boolean isMembership(ArrayComparison any) {
         return !any.all()
                 && any.operator().name().equals("=")
                 && isColumn(any.left())
-                && isKey(any.array(), any.array().type().element());
+                && Columns.sortAlike(any.array().type().element(), column.type())
+                && !Expressions.slots(any.array()).intersects(tableSlots);
     }
 
     private boolean isColumn(Expression expression) {
-        if (expression instanceof Conversion conversion) {
-            return conversion.cast().keepsValue()
-                    && sortsLikeColumn(conversion.type())
-                    && isColumn(conversion.operand());
-        }
-        return expression instanceof SlotValue value && value.slot() == column.slot();
-    }
-
-    private boolean isKey(Expression value, SqlType type) {
-        return sortsLikeColumn(type) && !Expressions.slots(value).intersects(tableSlots);
-    }
-
-    private boolean sortsLikeColumn(SqlType type) {
-        SqlType own = column.type();
-        return type.is(own)
-                || (type.isInteger() && own.isInteger())
-                || (isPlainText(type) && isPlainText(own));
-    }
-
-    private static boolean isPlainText(SqlType type) {
-        return type.is(SqlType.TEXT) || type.is(SqlType.VARCHAR) || type.is(SqlType.NAME);
+        return column.matches(expression);
     }
 }

@@ -3,9 +3,7 @@ package io.capstan.sql.plan;
 import io.capstan.sql.execution.Aggregate;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Distinct;
-import io.capstan.sql.execution.Filter;
 import io.capstan.sql.execution.Limit;
-import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.Sort;
@@ -15,6 +13,7 @@ import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -39,93 +38,167 @@ final class SelectPlanner {
     }
 
     /// Plans the query with further conditions and a goal, both from the query around it.
-    CandidatePlan plan(List<Conjunct> pushedDown, WantedOrder outerGoal) {
+    CandidatePlan plan(List<Conjunct> pushedDown, Goal outerGoal) {
         List<Conjunct> where = new ArrayList<>(query.where());
         where.addAll(pushedDown);
         boolean keepsOrder =
                 query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
         boolean servesOuterGoal =
                 keepsOrder && query.order().isEmpty() && query.acceptsConditions();
-        WantedOrder ownGoal =
-                keepsOrder ? new WantedOrder(query.order(), limitRows()) : WantedOrder.ALL_ROWS;
-        CandidatePlan from =
-                new MinMaxPlanner(planner, query, where)
-                        .plan()
-                        .orElseGet(() ->
-                                planner.planFrom(
-                                        query.from(),
-                                        where,
-                                        servesOuterGoal ? outerGoal : ownGoal));
+        Goal ownGoal =
+                keepsOrder
+                        ? new Goal(fromOrder(), limitRows(), outerGoal.passes())
+                        : outerGoal.allRows();
 
-        Operator rows = addWindows(group(from.operator()));
+        Goal goal = (servesOuterGoal ? outerGoal : ownGoal).with(passes(outerGoal));
+        CandidatePlan from =
+                new MinMaxPlanner(planner, query, where, goal.passes())
+                        .plan()
+                        .orElseGet(() -> planner.planFrom(joins(where), goal));
+
+        CandidatePlan rows = addWindows(group(from));
         boolean needsSort = !query.order().isEmpty() && !(keepsOrder && from.sorted());
         LogicalQuery.Deduplication distinct = query.distinct();
         rows =
                 distinct == null
                         ? sortAndLock(expandSets(rows, query.setCalls()), needsSort, where)
                         : sortDistinct(rows, needsSort, distinct);
-        if (query.limit() != null) {
-            rows = new Limit(rows, query.limit());
-        }
-        double cost = from.cost() * ownGoal.fractionOf(from);
-        return new CandidatePlan(rows, resultRows(from), cost, servesOuterGoal && from.sorted());
+        return limit(rows).withOrder(servesOuterGoal && from.sorted(), List.of());
     }
 
+    /// A hash table of a correlated FROM clause would keep what its volatile parts gave first.
+    private Goal.Passes passes(Goal outerGoal) {
+        return query.isVolatile()
+                        && outerGoal.passes() == Goal.Passes.UNKNOWN
+                        && !(query.from() instanceof Source.Stored)
+                ? Goal.Passes.JOINED
+                : outerGoal.passes();
+    }
+
+    /// A lock checks WHERE again for a changed row, so there the subqueries stay what they are.
+    private JoinList joins(List<Conjunct> where) {
+        JoinList list = JoinList.of(query.from(), where);
+        if (!query.locks().isEmpty() || !planner.comparesCandidates()) return list;
+        for (Conjunct condition : query.where())
+            planner.subqueries()
+                    .semiJoin(condition, query)
+                    .ifPresent(join -> list.replace(condition, join));
+
+        return list;
+    }
+
+    /// The sort keys as expressions over FROM, which an index on expressions may have.
+    private List<Ordering> fromOrder() {
+        List<Ordering> order = new ArrayList<>(query.order());
+        for (Compute.Output output : query.outputs())
+            order.replaceAll(key ->
+                    key.value() instanceof SlotValue value
+                                    && value.slot() == output.slot()
+                                    && !Expressions.isVolatile(output.value())
+                            ? key.withValue(output.value())
+                            : key);
+        return order;
+    }
+
+    /// The rows that LIMIT reads, with those that OFFSET skips.
     private double limitRows() {
-        if (query.limit() == null || query.limit().count() instanceof Constant) {
-            return Double.POSITIVE_INFINITY;
-        }
-        Expression count = query.limit().count();
-        return count instanceof Conversion(Constant(Long rows, _), _, _, _)
-                ? (double) Math.max(1, rows)
-                : Costs.UNKNOWN_COUNT;
+        Limit.Bounds limit = query.limit();
+        return limit == null
+                ? Double.POSITIVE_INFINITY
+                : Math.max(
+                        1,
+                        count(limit.count(), Double.POSITIVE_INFINITY) + count(limit.offset(), 0));
     }
 
-    private double resultRows(CandidatePlan from) {
-        double rows =
-                query.grouping() != null && query.grouping().keys().isEmpty() ? 1 : from.rows();
-        return Math.min(
-                limitRows(), query.setCalls().isEmpty() ? rows : rows * Costs.UNKNOWN_COUNT);
+    private static double count(Expression clause, double ifAbsent) {
+        return switch (clause) {
+            case Constant(Long rows, _) -> rows.doubleValue();
+            case Constant _ -> ifAbsent;
+            case Conversion conversion -> count(conversion.operand(), ifAbsent);
+            default -> Costs.UNKNOWN_COUNT;
+        };
     }
 
-    private Operator group(Operator input) {
+    private CandidatePlan limit(CandidatePlan input) {
+        Limit.Bounds limit = query.limit();
+        if (limit == null) return input;
+        Estimate all = input.estimate();
+        double read = Math.min(all.rows(), limitRows());
+        Estimate first =
+                all.plus((all.startup() - all.total()) * (1 - read / all.rows()))
+                        .filtered((read - count(limit.offset(), 0)) / all.rows());
+        boolean one = limit.ties().isEmpty() && limitRows() == 1;
+        return input.then(new Limit(input.operator(), limit), one ? first.asOneRow() : first);
+    }
+
+    private CandidatePlan group(CandidatePlan input) {
         LogicalQuery.Grouping grouping = query.grouping();
-        if (grouping == null) {
-            return input;
-        }
-        Operator keyed = compute(expandSets(input, grouping.setCalls()), grouping.computedKeys());
-        var groups =
+        if (grouping == null) return input;
+        CandidatePlan keyed =
+                compute(expandSets(input, grouping.setCalls()), grouping.computedKeys());
+        var operator =
                 new Aggregate(
-                        keyed,
+                        keyed.operator(),
                         currentRow(),
                         grouping.keys(),
                         grouping.aggregates(),
                         slots.allocate());
-        grouping.aggregates().forEach(call -> written.set(call.slot()));
-        return Filter.of(groups, Conjunct.expressions(grouping.having()));
+        var results = new BitSet();
+        grouping.keys().forEach(key -> key.addSlotsTo(results));
+        grouping.aggregates().forEach(call -> results.set(call.slot()));
+        written.or(results);
+        Estimate groups =
+                grouped(keyed.estimate(), grouping.keys())
+                        .blocked(keyed.rows() * grouping.aggregates().size() * Costs.HANDLED_ROW)
+                        .withWidth(planner.estimator().width(results));
+        return planner.filter(
+                CandidatePlan.of(operator, groups, keyed), grouping.having(), written);
     }
 
-    private Operator addWindows(Operator input) {
-        Operator rows = input;
+    private Estimate grouped(Estimate input, List<Expression> keys) {
+        if (keys.isEmpty()) return input.asOneRow();
+        double groups = planner.estimator().groups(keys, input.rows());
+        return input.plus(input.rows() * Costs.PROBED_ROW + groups * Costs.HASHED_ROW)
+                .filtered(groups / input.rows());
+    }
+
+    private CandidatePlan addWindows(CandidatePlan input) {
+        CandidatePlan rows = input;
         for (LogicalQuery.Windowing window : query.windows()) {
             List<Ordering> order =
                     Stream.concat(
                                     window.partition().stream().map(Ordering::ascending),
                                     window.order().stream())
                             .toList();
-            var sort = new Sort(rows, currentRow(), order, false, slots.allocate());
+            var sort = new Sort(rows.operator(), currentRow(), order, false, slots.allocate());
             rows =
-                    new WindowAggregate(
-                            sort, window.partition().size(), window.calls(), slots.allocate());
+                    rows.then(
+                            new WindowAggregate(
+                                    sort,
+                                    window.partition().size(),
+                                    window.calls(),
+                                    slots.allocate()),
+                            sorted(rows.estimate(), rows.rows())
+                                    .plus(
+                                            rows.rows()
+                                                    * window.calls().size()
+                                                    * Costs.RETURNED_ROW));
             window.calls().forEach(framed -> written.set(framed.call().slot()));
         }
         return rows;
     }
 
-    private Operator expandSets(Operator input, List<List<ProjectSet.SetCall>> levels) {
-        Operator rows = input;
+    private CandidatePlan expandSets(CandidatePlan input, List<List<ProjectSet.SetCall>> levels) {
+        CandidatePlan rows = input;
         for (List<ProjectSet.SetCall> calls : levels) {
-            rows = new ProjectSet(rows, calls, slots.allocate());
+            double expanded =
+                    rows.rows() * planner.rowsOf(calls.getFirst()).orElse(Costs.UNKNOWN_COUNT);
+            rows =
+                    rows.then(
+                            new ProjectSet(rows.operator(), calls, slots.allocate()),
+                            rows.estimate()
+                                    .withRows(expanded)
+                                    .plus(Math.max(0, expanded) * Costs.HANDLED_ROW));
             calls.forEach(call -> written.set(call.slot()));
         }
         return rows;
@@ -133,8 +206,9 @@ final class SelectPlanner {
 
     /// Outputs that are no sort keys are computed last: only for the rows within the limit, and
     /// from the newest version of a locked row.
-    private Operator sortAndLock(Operator input, boolean needsSort, List<Conjunct> where) {
-        Operator rows = input;
+    private CandidatePlan sortAndLock(
+            CandidatePlan input, boolean needsSort, List<Conjunct> where) {
+        CandidatePlan rows = input;
         if (needsSort) {
             var keySlots = new BitSet();
             query.order().forEach(key -> key.value().addSlotsTo(keySlots));
@@ -165,8 +239,8 @@ final class SelectPlanner {
                         .toList());
     }
 
-    private Operator sortDistinct(
-            Operator input, boolean needsSort, LogicalQuery.Deduplication distinct) {
+    private CandidatePlan sortDistinct(
+            CandidatePlan input, boolean needsSort, LogicalQuery.Deduplication distinct) {
         if (distinct.on() && !query.order().isEmpty()) {
             var keys = new BitSet();
             distinct.keys().forEach(key -> key.addSlotsTo(keys));
@@ -175,7 +249,7 @@ final class SelectPlanner {
                 return distinctBeforeSets(input, needsSort, distinct, keys);
             }
         }
-        Operator rows = compute(expandSets(input, query.setCalls()), query.outputs());
+        CandidatePlan rows = compute(expandSets(input, query.setCalls()), query.outputs());
         if (distinct.on()) {
             return distinct(needsSort ? sort(rows, false) : rows, distinct);
         }
@@ -186,15 +260,18 @@ final class SelectPlanner {
     /// With ORDER BY, set-returning and volatile functions that are no keys run only for the rows
     /// that DISTINCT ON keeps. So `DISTINCT ON (shop) unnest(items) ... ORDER BY shop, day DESC`
     /// gives all items of each shop's last day, and not just the first of them.
-    private Operator distinctBeforeSets(
-            Operator input, boolean needsSort, LogicalQuery.Deduplication distinct, BitSet keys) {
+    private CandidatePlan distinctBeforeSets(
+            CandidatePlan input,
+            boolean needsSort,
+            LogicalQuery.Deduplication distinct,
+            BitSet keys) {
         BitSet setResults = setResults();
         Predicate<Compute.Output> isEarly =
                 output ->
                         keys.get(output.slot())
                                 || !(setResults.get(output.slot())
                                         || Expressions.isVolatile(output.value()));
-        Operator rows = compute(input, query.outputs().stream().filter(isEarly).toList());
+        CandidatePlan rows = compute(input, query.outputs().stream().filter(isEarly).toList());
         rows = distinct(needsSort ? sort(rows, false) : rows, distinct);
         return compute(
                 expandSets(rows, query.setCalls()),
@@ -213,20 +290,38 @@ final class SelectPlanner {
         return results;
     }
 
-    private Operator distinct(Operator input, LogicalQuery.Deduplication distinct) {
-        return new Distinct(input, currentRow(), distinct.keys(), slots.allocate());
+    private CandidatePlan distinct(CandidatePlan input, LogicalQuery.Deduplication distinct) {
+        return input.then(
+                new Distinct(input.operator(), currentRow(), distinct.keys(), slots.allocate()),
+                grouped(input.estimate(), distinct.keys()));
     }
 
-    private Operator sort(Operator input, boolean everyRowReachesLimit) {
+    private CandidatePlan sort(CandidatePlan input, boolean everyRowReachesLimit) {
         boolean topOnly =
                 everyRowReachesLimit && query.limit() != null && query.limit().ties().isEmpty();
-        return new Sort(input, currentRow(), query.order(), topOnly, slots.allocate());
+        return input.then(
+                new Sort(input.operator(), currentRow(), query.order(), topOnly, slots.allocate()),
+                sorted(input.estimate(), topOnly ? limitRows() : input.rows()));
     }
 
-    private Operator compute(Operator input, List<Compute.Output> outputs) {
+    private Estimate sorted(Estimate input, double keptRows) {
+        return input.blocked(Costs.sorting(input, keptRows, planner.memoryBytes()));
+    }
+
+    private CandidatePlan compute(CandidatePlan input, List<Compute.Output> outputs) {
+        List<Compute.Output> used =
+                outputs.stream().filter(output -> slots.isUsed(output.slot())).toList();
+        List<Expression> values = used.stream().map(Compute.Output::value).toList();
+        // Reading ahead would lock, or call volatile functions for, rows that nobody asks for.
+        CandidatePlan rows =
+                query.isVolatile()
+                        ? input
+                        : planner.subqueries().prefetchFor(values, input, written);
         outputs.forEach(output -> written.set(output.slot()));
-        return Compute.of(
-                input, outputs.stream().filter(output -> slots.isUsed(output.slot())).toList());
+        if (used.isEmpty()) return rows;
+        double cost =
+                rows.rows() * Costs.HANDLED_ROW + planner.subqueries().cost(values, rows.rows());
+        return rows.then(new Compute(rows.operator(), used), rows.estimate().plus(cost));
     }
 
     private SlotList currentRow() {

@@ -33,6 +33,18 @@ public final class SlotAllocator {
         }
     }
 
+    /// The query for EXISTS. Of a single table it reads only what WHERE does, even with `SELECT *`.
+    public LogicalQuery reduceToExistence(LogicalQuery query) {
+        LogicalQuery reduced = query.forExistence();
+        if (reduced.from() instanceof Source.Stored table
+                && reduced.canBeJoined()
+                && !reduced.isVolatile()) {
+            used.andNot(table.slots());
+            reduced.where().forEach(condition -> used.or(condition.slots()));
+        }
+        return reduced;
+    }
+
     public boolean isUsed(int slot) {
         return used.get(slot);
     }

@@ -25,6 +25,9 @@ final class SlotSets {
     }
 
     static boolean isSubset(BitSet part, BitSet whole) {
-        return difference(part, whole).isEmpty();
+        for (int i = part.nextSetBit(0); i >= 0; i = part.nextSetBit(i + 1)) {
+            if (!whole.get(i)) return false;
+        }
+        return true;
     }
 }

@@ -1,7 +1,8 @@
 /// Chooses the operators for a bound query: indexes, join order and join methods.
 ///
-/// A plan does not depend on the values of parameters, so a prepared statement is planned once.
-/// Start at [io.capstan.sql.plan.Planner].
+/// It compares plans by [costs][Costs] that follow from the statistics of tables. A plan does not
+/// depend on the values of parameters, so a prepared statement keeps it until those change. Start
+/// at [io.capstan.sql.plan.Planner].
 @NullMarked
 package io.capstan.sql.plan;
 

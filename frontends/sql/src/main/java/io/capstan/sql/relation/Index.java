@@ -28,6 +28,10 @@ public record Index(
         return new Index(name, opposite, primary, unique, ordered, !backward);
     }
 
-    /// One column of the key, by its position in the table's rows.
-    public record Part(int column, boolean descending, boolean nullsFirst) {}
+    /// One column of the key, by its position in the table's rows; -1 for an expression.
+    public record Part(int column, boolean descending, boolean nullsFirst) {
+        public boolean isExpression() {
+            return column < 0;
+        }
+    }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ExplainCommand {
     private final SessionContext context;
     private boolean analyze;
+    private boolean costs = true;
     private boolean summary = true;
 
     ExplainCommand(SessionContext context, List<Option> options) {
@@ -38,7 +39,8 @@ final class ExplainCommand {
             case "summary" -> summary = isOn(option);
             case "format" ->
                     refuseIf(!"text".equals(option.value()), "FORMAT " + option.value(), option);
-            case "costs", "verbose", "buffers", "timing", "wal", "settings" ->
+            case "costs" -> costs = isOn(option);
+            case "verbose", "buffers", "timing", "wal", "settings" ->
                     refuseIf(isOn(option), option.name(), option);
             default ->
                     throw SqlErrors.of(
@@ -63,7 +65,7 @@ final class ExplainCommand {
     private StatementResult run(RowPlan plan, @Nullable Object[] parameters) {
         context.transaction().verifyCatalog();
         List<@Nullable Object[]> rows = new ArrayList<>();
-        for (String line : analyze ? measure(plan, parameters) : plan.explain(null))
+        for (String line : analyze ? measure(plan, parameters) : plan.explain(costs, null))
             rows.add(new Object[] {line});
         return StatementResult.of("EXPLAIN", rows);
     }
@@ -74,7 +76,7 @@ final class ExplainCommand {
         execution.collectStatistics();
         plan.run(execution).skipAll();
         double millis = (context.functions().clockUnixMicros() - startMicros) / 1000.0;
-        List<String> lines = new ArrayList<>(plan.explain(execution));
+        List<String> lines = new ArrayList<>(plan.explain(costs, execution.statistics()));
         if (summary) lines.add(String.format(Locale.ROOT, "Execution Time: %.3f ms", millis));
         return lines;
     }

@@ -11,7 +11,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.syntax.Command;
-import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +77,7 @@ record NamedStatements(EngineSession session) {
                                     "Expected %s parameters but got %s.",
                                     types.size(), execute.arguments().size()));
         }
-        StatementBinder binder = WritableTable.expressionBinder(session.context().names());
+        StatementBinder binder = StatementBinder.forDefinitions(session.context().names());
         List<RowExpression> arguments = new ArrayList<>();
         for (int i = 0; i < types.size(); i++) {
             arguments.add(

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A statement with its cached plan. It plans again when the catalog or the search path has
-/// changed. Its parameter types stay, and so do its result columns once the client has seen them.
+/// A statement with its cached plan. It plans again when the catalog, the search path or the
+/// statistics have changed. Its parameter types stay, and so do its result columns once the client
+/// has seen them.
 final class PlannedStatement implements PreparedStatement {
     /// Reading more parameters could hold up the event loop.
     private static final int MAX_SHORT_PARAMETERS = 128;
@@ -172,8 +173,10 @@ final class PlannedStatement implements PreparedStatement {
     Plan currentPlan() {
         CatalogNamespace names = context.names();
         // A command can refer to a cursor or prepared statement that has been replaced.
-        if (plan != null && names.equals(plannedFor) && !(statement instanceof Command))
-            return plan;
+        if (plan != null
+                && names.equals(plannedFor)
+                && !(statement instanceof Command)
+                && !(plan instanceof RowPlan rows && rows.isOutdated())) return plan;
         Plan fresh = new StatementPlanner(session, parameterTypes).plan(statement);
         if (columnsFixed && !resultShape(fresh).equals(resultShape(lastPlan())))
             throw new SqlException(

@@ -6,7 +6,9 @@ import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.dml.AffectedRows;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
@@ -122,11 +124,17 @@ final class RowPlan implements Plan {
         return bound.start(context, parameters);
     }
 
-    List<String> explain(@Nullable Execution analyzed) {
+    /// Whether the statistics of its tables have changed so much that it should be planned again.
+    boolean isOutdated() {
+        return bound.estimates().areOutdated(context);
+    }
+
+    List<String> explain(boolean showsCosts, @Nullable ExecutionStatistics analyzed) {
         bound.requirePrivileges(context);
+        var printer = new PlanPrinter(bound.estimates(), showsCosts, analyzed);
         return switch (body) {
-            case Reading(QueryPlan plan) -> plan.explain(analyzed);
-            case Writing(DmlPlan plan) -> plan.explain(analyzed);
+            case Reading(QueryPlan plan) -> printer.print(plan.subplan().root());
+            case Writing(DmlPlan plan) -> plan.explain(printer);
         };
     }
 

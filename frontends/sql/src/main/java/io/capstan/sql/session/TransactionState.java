@@ -181,6 +181,7 @@ final class TransactionState {
         return tableLocks.isEmpty()
                 && advisoryLocks.isEmpty()
                 && !cursors.isComputing()
+                && !statistics.waitsAtCommit()
                 && (started == null
                         ? !(settings.parsed().level() instanceof Consistency.Eventual)
                         : started.canSuspend());

@@ -167,7 +167,8 @@ public final class CatalogNamespace implements Namespace {
     Relation relation(RelationDefinition definition, int lastVisibleColumn) {
         String schema = catalog.schema(definition.schemaOid()).name();
         return switch (definition) {
-            case TableDefinition table -> new StoredTable(schema, table, lastVisibleColumn);
+            case TableDefinition table ->
+                    new StoredTable(schema, table, lastVisibleColumn, builtIns);
             case SequenceDefinition sequence -> new SequenceTable(schema, sequence);
             case ViewDefinition view -> {
                 List<Column> columns =

@@ -1,9 +1,19 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.plan.ComputedIndex;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
@@ -27,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// column, its row id.
 ///
 /// The value of an index entry is the key of its row, without the storage id.
-public final class StoredTable implements BaseTable {
+public final class StoredTable implements BaseTable, ComputedIndex.Owner {
     private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
 
     private final String schema;
@@ -36,16 +46,22 @@ public final class StoredTable implements BaseTable {
     private final RowFormat format;
     private final List<Column> columns = new ArrayList<>();
     private final List<Index> indexes = new ArrayList<>();
+    private final List<ComputedIndex> computedIndexes = new ArrayList<>();
     private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
     private final BitSet allColumns = new BitSet();
     private final int[] keyPositions;
 
+    /// Without the indexes on expressions and the partial ones.
     public StoredTable(String schema, TableDefinition definition) {
-        this(schema, definition, definition.lastColumnNumber());
+        this(schema, definition, definition.lastColumnNumber(), null);
     }
 
-    /// Hides the columns after `lastVisibleNumber`.
-    StoredTable(String schema, TableDefinition definition, int lastVisibleNumber) {
+    /// Hides the columns after `lastVisibleNumber`. `functions` binds the expressions of indexes.
+    StoredTable(
+            String schema,
+            TableDefinition definition,
+            int lastVisibleNumber,
+            @Nullable Namespace functions) {
         this.schema = schema;
         this.definition = definition;
         this.format =
@@ -63,7 +79,9 @@ public final class StoredTable implements BaseTable {
         }
         definition.primaryKey().ifPresentOrElse(this::addIndex, this::addRowId);
         for (IndexDefinition index : definition.indexes()) {
-            if (!index.isPrimary() && index.isSimple() && index.isValid()) addIndex(index);
+            if (index.isPrimary() || !index.isValid()) continue;
+            if (index.isSimple()) addIndex(index);
+            else if (functions != null) addComputedIndex(index, functions);
         }
         allColumns.set(0, columns.size());
         keyPositions = indexes.getFirst().parts().stream().mapToInt(Index.Part::column).toArray();
@@ -81,6 +99,40 @@ public final class StoredTable implements BaseTable {
     }
 
     private void addIndex(IndexDefinition index) {
+        indexes.add(describe(index));
+        keyFormats.put(index.name(), KeyFormat.of(definition, index));
+    }
+
+    private void addComputedIndex(IndexDefinition index, Namespace functions) {
+        RowScope scope =
+                StatementBinder.forDefinitions(functions).scope(definition.name(), columns);
+        try {
+            List<Expression> keys = new ArrayList<>();
+            for (IndexDefinition.Part part : index.parts()) {
+                String sql =
+                        part.expression() == null
+                                ? Identifiers.quote(definition.column(part.column()).name())
+                                : part.expression().sql();
+                keys.add(
+                        scope.value(Parser.parseExpression(sql), Clause.INDEX_EXPRESSION)
+                                .expression());
+            }
+            Expression predicate =
+                    index.predicate() == null
+                            ? Constant.TRUE
+                            : scope.condition(
+                                            Parser.parseExpression(index.predicate().sql()),
+                                            Clause.INDEX_PREDICATE)
+                                    .expression();
+            computedIndexes.add(new ComputedIndex(describe(index), keys, predicate));
+            List<SqlType> types = keys.stream().map(Expression::type).toList();
+            keyFormats.put(index.name(), new KeyFormat(index.storageId(), index.parts(), types));
+        } catch (SqlException _) {
+            // It uses a column that a view does not see, or that a schema change is replacing.
+        }
+    }
+
+    private Index describe(IndexDefinition index) {
         List<Index.Part> parts =
                 index.parts().stream()
                         .map(part ->
@@ -89,14 +141,12 @@ public final class StoredTable implements BaseTable {
                                         part.descending(),
                                         part.nullsFirst()))
                         .toList();
-        indexes.add(
-                new Index(
-                        index.name(),
-                        parts,
-                        index.isPrimary(),
-                        index.isUnique(),
-                        definition.storage().keyspace().ordered()));
-        keyFormats.put(index.name(), KeyFormat.of(definition, index));
+        return new Index(
+                index.name(),
+                parts,
+                index.isPrimary(),
+                index.isUnique(),
+                definition.storage().keyspace().ordered());
     }
 
     @Override
@@ -122,6 +172,16 @@ public final class StoredTable implements BaseTable {
     @Override
     public List<Index> indexes() {
         return Collections.unmodifiableList(indexes);
+    }
+
+    @Override
+    public List<ComputedIndex> computedIndexes() {
+        return Collections.unmodifiableList(computedIndexes);
+    }
+
+    @Override
+    public boolean covers(Index index, BitSet wanted) {
+        return !index.primary() && new IndexEntries(this, index).have(wanted);
     }
 
     @Override

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows of a stored table. A secondary index costs one more round trip per page, which
-/// fetches the rows that the entries point to.
+/// fetches the rows that the entries point to, unless the entries have all wanted columns.
 record StoredTableReader(
         StoredTable table,
         RowStore store,
@@ -98,6 +98,8 @@ record StoredTableReader(
     }
 
     private RowCursor decoded(Index index, List<KvPage.Entry> entries, BitSet columns) {
+        if (table.covers(index, columns))
+            return new IndexEntries(table, index).rows(entries, columns);
         Deque<KvPage.Entry> page = new ArrayDeque<>(entries);
         Deque<KvPage.Entry> fetched = index.primary() ? page : new ArrayDeque<>();
         return () -> {
@@ -146,9 +148,23 @@ record StoredTableReader(
     @Override
     public List<@Nullable Object @Nullable []> lookup(
             Index index, List<Object[]> keys, BitSet columns) {
+        if (table.covers(index, columns)) return lookUpEntries(index, keys, columns);
         List<Bytes> rowKeys =
                 index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys);
         return decode(rowKeys, readPossible(rowKeys, this::fetch), columns);
+    }
+
+    private List<@Nullable Object @Nullable []> lookUpEntries(
+            Index index, List<Object[]> keys, BitSet columns) {
+        List<Bytes> entryKeys = keys.stream().map(table.keyFormat(index)::key).toList();
+        List<@Nullable Object @Nullable []> rows = new ArrayList<>(keys.size());
+        for (Bytes value : readPossible(entryKeys, store::getAll))
+            rows.add(
+                    value == null
+                            ? null
+                            : new IndexEntries(table, index)
+                                    .row(entryKeys.get(rows.size()), value, columns));
+        return rows;
     }
 
     @Override

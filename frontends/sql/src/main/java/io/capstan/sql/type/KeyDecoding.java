@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds a value with a given [key][KeyEncoding], to show the key to people. It may differ from the
 /// equal value that was encoded: `1.00` comes back as `1`.
 ///
-/// Invariant: a value is returned only if it encodes to the same bytes. So any bytes may be passed.
+/// Invariant: [#first] returns a value only if it encodes to the same bytes. So any bytes may be
+/// passed.
 public final class KeyDecoding {
     /// A value, and the number of bytes that it takes in the key.
     public record Part(@Nullable Object value, int length) {}
@@ -23,8 +24,8 @@ public final class KeyDecoding {
     private final WireReader in;
     private int inversion;
 
-    private KeyDecoding(Bytes key, boolean descending) {
-        in = new WireReader(key);
+    private KeyDecoding(WireReader in, boolean descending) {
+        this.in = in;
         inversion = descending ? 0xff : 0;
     }
 
@@ -33,7 +34,7 @@ public final class KeyDecoding {
     public static Optional<Part> first(
             Bytes key, SqlType type, boolean descending, boolean nullsFirst) {
         try {
-            var decoding = new KeyDecoding(key, descending);
+            var decoding = new KeyDecoding(new WireReader(key), descending);
             Object value = decoding.in.u8() == KeyEncoding.PRESENT ? decoding.value(type) : null;
             var again = new WireWriter();
             KeyEncoding.write(again, type, value, descending, nullsFirst);
@@ -44,6 +45,23 @@ public final class KeyDecoding {
         } catch (MalformedDataException | NumberFormatException _) {
             return Optional.empty();
         }
+    }
+
+    /// Whether a key gives back the very value of a column of this type. It does not keep the sign
+    /// of a zero, nor a scale or a padding that the type does not fix.
+    public static boolean isExact(SqlType type) {
+        return switch (type.representation()) {
+            case BOOLEAN, LONG, STRING, BYTES, UUID -> true;
+            case DECIMAL, PADDED_STRING -> type.typmod() != SqlType.NO_TYPMOD;
+            case FLOAT, DOUBLE, INTERVAL, JSON, ARRAY, RECORD -> false;
+        };
+    }
+
+    /// The next value of a stored key, whose type [#isExact].
+    public static @Nullable Object read(WireReader in, SqlType type, boolean descending) {
+        Object value =
+                in.u8() == KeyEncoding.PRESENT ? new KeyDecoding(in, descending).value(type) : null;
+        return value == null ? null : Typmods.apply(type, value, true);
     }
 
     private @Nullable Object value(SqlType type) {

@@ -75,12 +75,12 @@ class LargeJoinTest {
 
     @Test
     void explainShowsTheIndexThatTakesOver() {
-        db.execute("create index on b (k)");
+        db.execute("create index on b (k); set enable_nestloop = off");
         String query = "select 1 from a left join b on a.k = b.k and a.pad <= b.pad";
         assertThat(String.join("\n", db.rows("explain " + query)))
                 .containsPattern("If Too Large for Memory\\s+->  Index Scan using b_k_idx");
         assertThat(analyzed(query))
-                .containsPattern(" Too Large for Memory\\s+->  Index Scan .* loops=400");
+                .containsPattern("Too Large for Memory\\s+->  Index Scan .* loops=400");
     }
 
     @ParameterizedTest
@@ -110,6 +110,6 @@ class LargeJoinTest {
 
     private String analyzed(String query) {
         db.execute("set capstan.statement_memory = '1MB'");
-        return String.join("\n", db.rows("explain analyze " + query));
+        return String.join("\n", db.rows("explain (analyze, costs off) " + query));
     }
 }

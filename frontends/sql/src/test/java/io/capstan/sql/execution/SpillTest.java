@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.session.TestDatabase;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +41,7 @@ class SpillTest {
                 "select g, count(pad) from generate_series(1, 3) g left join v on id / 9999 = g - 2 group by g",
                 "select g, count(*) from generate_series(1, 3) g left join v on pad > g::text group by g",
                 "select a.id, b.id from v a full join v b on a.k = b.k + 100 and a.pad < b.pad order by 1, 2",
-                "select id, (select max(pad) from v b where b.k = a.k) from v a where id < 9",
+                "select id, (select max(pad) from v b where b.k = a.k) from v a where id < 30",
                 "select id from v where (pad, id) in (select pad, k from v)",
                 "select id, (pad, k) not in (select pad, k + id % 2 from v) from v where id % 5 = 0",
                 "select pad from v except all select pad from v where id > 300 order by 1",
@@ -63,10 +64,11 @@ class SpillTest {
                 "select length(repeat(pad, id % 50)) from v where id < 200 order by repeat(pad, id % 50), id"
             })
     void theRowsAndTheirOrderAreThoseOfARunInMemory(String query) {
-        List<String> expected = db.rows(query);
+        PreparedStatement samePlan = db.prepare(query);
+        List<String> expected = db.execute(samePlan).lines();
         assertThat(files.largestFileBytes).isZero();
         db.execute("set capstan.statement_memory = '500kB'");
-        assertThat(db.rows(query)).isNotEmpty().isEqualTo(expected);
+        assertThat(db.execute(samePlan).lines()).isNotEmpty().isEqualTo(expected);
         assertThat(files.largestFileBytes).isPositive();
         assertThat(files.openFiles).isZero();
     }
@@ -81,7 +83,7 @@ class SpillTest {
     @Test
     void anUpdateChangesEachRowOnceAlthoughItsJoinRepeatsThem() {
         db.execute("create table t (id int primary key, n int); insert into t select id, 0 from v");
-        db.execute("set capstan.statement_memory = '500kB'");
+        db.execute("set capstan.statement_memory = '300kB'");
         db.execute("update t set n = n + g from generate_series(1, 2) g");
         assertThat(files.largestFileBytes).isPositive();
         assertThat(db.rows("select min(n), max(n) from t")).containsExactly("1|1");

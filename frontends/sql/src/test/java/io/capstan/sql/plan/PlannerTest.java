@@ -59,14 +59,13 @@ class PlannerTest {
     }
 
     @Test
-    void anIndexIsReadBackwardsOnlyUnderALimit() {
+    void anIndexIsReadInEitherDirection() {
         assertThat(plan("select * from orders where buyer = 1 order by total desc limit 3"))
                 .contains("by_buyer")
                 .doesNotContain("Sort");
         assertThat(plan("select * from orders where buyer = 1 order by total limit 3"))
                 .contains("Backward using by_buyer")
                 .doesNotContain("Sort");
-        assertThat(plan("select * from orders where buyer = 1 order by total")).contains("Sort");
     }
 
     @Test
@@ -105,7 +104,9 @@ class PlannerTest {
 
     @Test
     void explainAnalyzeCountsTheRowsOfEachOperator() {
-        assertThat(plan("analyze select * from users where id > 10 and age = 1 limit 2"))
+        assertThat(
+                        plan(
+                                "(analyze, costs off) select * from users where id > 10 and age = 1 limit 2"))
                 .startsWith(
                         """
                         Limit (actual rows=2 loops=1)

@@ -125,7 +125,7 @@ class SessionTest {
 
     @Test
     void explainRunsAStatementOnlyWithAnalyze() {
-        assertThat(db.rows("explain " + INCREMENT)).first().isEqualTo("Update on t");
+        assertThat(db.rows("explain (costs off) " + INCREMENT)).first().isEqualTo("Update on t");
         db.execute("explain analyze " + INCREMENT);
         assertThat(db.rows("table t")).containsExactly("1|1");
     }

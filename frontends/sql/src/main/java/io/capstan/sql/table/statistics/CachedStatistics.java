@@ -36,6 +36,7 @@ final class CachedStatistics {
     }
 
     private void refresh(int tableOid, Database database) {
+        database.waitLimit().requireThread();
         long startMicros = database.unixMicros();
         // Others go on with what is known, unless that is nothing.
         if (refreshAtMicros > 0) refreshAtMicros = startMicros + MIN_REFRESH_MICROS;

@@ -101,6 +101,10 @@ public final class SessionStatistics {
         AutoAnalyzer.removeUnused(oids, stored.readCatalog(), database, cache);
     }
 
+    public boolean waitsAtCommit() {
+        return !unpublished.isEmpty();
+    }
+
     /// Never fails. It waits for the store only if the transaction has analyzed its own rows.
     public void endTransaction(boolean committed) {
         if (uncommitted.isEmpty() && unpublished.isEmpty()) return;

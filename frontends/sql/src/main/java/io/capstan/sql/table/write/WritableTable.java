@@ -9,7 +9,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
@@ -40,7 +39,7 @@ public final class WritableTable {
 
     public WritableTable(CatalogNamespace names, TableDefinition table) {
         stored = (StoredTable) names.relation(table);
-        StatementBinder binder = expressionBinder(names);
+        StatementBinder binder = StatementBinder.forDefinitions(names);
         RowScope scope = binder.scope(table.name(), stored.columns());
         try {
             for (int i = 0; i < table.columns().size(); i++)
@@ -76,16 +75,6 @@ public final class WritableTable {
                         .filter(found -> catalog.enforces(table.oid(), found.key()))
                         .map(found -> new TableLink(catalog, found.child(), found.key()))
                         .toList();
-    }
-
-    /// A binder for what a definition contains, which has no parameters and changes no rows.
-    public static StatementBinder expressionBinder(Namespace names) {
-        return StatementBinder.withoutParameters(
-                names,
-                (_, _) -> {
-                    throw SqlException.unsupported(
-                            "a data-modifying statement inside a definition");
-                });
     }
 
     private static @Nullable RowExpression bindDefault(

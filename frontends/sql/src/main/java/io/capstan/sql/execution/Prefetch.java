@@ -1,0 +1,47 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.SlotList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Passes its input's rows, but reads them ahead and tells index scans which keys they will be
+/// asked for. So a join or a correlated subquery needs one round trip for a batch of rows, not for
+/// each.
+public record Prefetch(Operator input, SlotList slots, List<BatchedScan> scans, int memorySlot)
+        implements Operator {
+    private static final int GROWTH = 4;
+
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        var batch =
+                new ReadAheadBatches(input.open(execution, demand), slots, memorySlot, execution);
+        return new Cursor() {
+            // A query that stops early may need only the matches of the first row.
+            private int wantedRows = demand == ALL_ROWS ? ReadAheadBatches.MAX_ROWS : 1;
+            private int position;
+
+            @Override
+            public boolean next() {
+                if (position == batch.size()) {
+                    if (!batch.read(wantedRows)) return false;
+                    wantedRows = Math.min(ReadAheadBatches.MAX_ROWS, GROWTH * wantedRows);
+                    position = 0;
+                    for (BatchedScan scan : scans) scan.announce(batch, execution);
+                }
+                batch.load(position++);
+                return true;
+            }
+        };
+    }
+
+    @Override
+    public ExplainDescription describe() {
+        return input.describe()
+                .with(
+                        "Prefetch",
+                        scans.stream()
+                                .map(scan -> scan.ranges().index().name())
+                                .collect(Collectors.joining(", ")));
+    }
+}

@@ -1,0 +1,40 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
+
+/// Recognises columns in expressions.
+final class Columns {
+    private Columns() {}
+
+    /// The slot that the expression reads, if it has that slot's values in that slot's order.
+    static @Nullable SlotValue plain(Expression expression) {
+        if (expression instanceof Conversion conversion) {
+            return conversion.cast().keepsValue()
+                            && sortAlike(conversion.type(), conversion.operand().type())
+                    ? plain(conversion.operand())
+                    : null;
+        }
+        return expression instanceof SlotValue value ? value : null;
+    }
+
+    /// The number of the [#plain] slot, or -1.
+    static int slot(Expression expression) {
+        SlotValue column = plain(expression);
+        return column == null ? -1 : column.slot();
+    }
+
+    /// Whether values of the two types compare, hash and encode in the same way.
+    static boolean sortAlike(SqlType one, SqlType other) {
+        return one.is(other)
+                || (one.isInteger() && other.isInteger())
+                || (isPlainText(one) && isPlainText(other));
+    }
+
+    static boolean isPlainText(SqlType type) {
+        return type.is(SqlType.TEXT) || type.is(SqlType.VARCHAR) || type.is(SqlType.NAME);
+    }
+}

@@ -1,0 +1,52 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.SqlType;
+
+/// One column or expression of an index, as a query would write it.
+sealed interface KeyPart {
+    SqlType type();
+
+    boolean matches(Expression expression);
+
+    boolean mayOccurIn(Conjunct condition);
+
+    /// A column of the table.
+    record OfColumn(SlotValue column) implements KeyPart {
+        @Override
+        public SqlType type() {
+            return column.type();
+        }
+
+        @Override
+        public boolean matches(Expression expression) {
+            return Columns.slot(expression) == column.slot();
+        }
+
+        @Override
+        public boolean mayOccurIn(Conjunct condition) {
+            return condition.slots().get(column.slot());
+        }
+    }
+
+    /// An expression. It is compared by its text, because that is what an index stores.
+    record OfExpression(String sql, SqlType type, Source.Stored source) implements KeyPart {
+        @Override
+        public boolean matches(Expression expression) {
+            if (expression instanceof Conversion cast
+                    && cast.cast().keepsValue()
+                    && Columns.sortAlike(cast.type(), type)
+                    && matches(cast.operand())) return true;
+            return expression.type().is(type)
+                    && ComputedIndex.canCompare(expression, source)
+                    && expression.sql().equals(sql);
+        }
+
+        @Override
+        public boolean mayOccurIn(Conjunct condition) {
+            return condition.slots().intersects(source.slots());
+        }
+    }
+}

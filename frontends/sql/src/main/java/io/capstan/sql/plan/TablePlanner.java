@@ -1,0 +1,235 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.BatchedScan;
+import io.capstan.sql.execution.HashMatch;
+import io.capstan.sql.execution.IndexScan;
+import io.capstan.sql.execution.KeyLookup;
+import io.capstan.sql.execution.SourceOperator;
+import io.capstan.sql.execution.TableColumns;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Parameter;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.TableStatistics;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the ways to read the rows of one table that satisfy some conditions.
+///
+/// A statement that names its rows by whole unique keys gets a lookup at once, without statistics.
+final class TablePlanner {
+    /// Up to this size, an index that fits a condition is used even if reading everything is
+    /// cheaper. The table may grow, and under SERIALIZABLE a wider read means more conflicts.
+    private static final long SMALL_TABLE_ROWS = TableStatistics.UNKNOWN.rows();
+
+    /// Reading all of a table that was never analyzed counts as this many rows, since it may be
+    /// large.
+    private static final double UNKNOWN_SCAN_ROWS = 10 * SMALL_TABLE_ROWS;
+
+    private final Planner planner;
+    private final Source.Stored source;
+    private final TableColumns table;
+    private final List<Conjunct> conditions;
+    private final Goal goal;
+    private double rows;
+    private int width;
+
+    TablePlanner(Planner planner, Source.Stored source, List<Conjunct> conditions, Goal goal) {
+        this.planner = planner;
+        this.source = source;
+        this.table = planner.columnsOf(source);
+        this.conditions = conditions;
+        this.goal = goal;
+    }
+
+    /// All that are worth comparing. Those that only ascend by one of `joinSlots` are among them.
+    List<CandidatePlan> candidates(BitSet joinSlots) {
+        List<IndexMatch> matches = matches();
+        for (IndexMatch match : matches) {
+            if (match.isLookup() && match.hasOnePrefix()) return withBatch(match, lookup(match));
+        }
+        IndexMatch primary = matches.isEmpty() ? null : matches.getFirst();
+        if (primary != null && primary.isLookup() && goal.order().isEmpty())
+            return List.of(lookup(primary));
+        return compare(matches, joinSlots);
+    }
+
+    private List<CandidatePlan> compare(List<IndexMatch> matches, BitSet joinSlots) {
+        double tableRows = planner.estimator().rows(source);
+        rows = tableRows * planner.selectivity(source.slots()).of(conditions);
+        width = planner.estimator().width(source.slots());
+        List<CandidatePlan> candidates = new ArrayList<>();
+        boolean hasCondition = false;
+        for (IndexMatch match : matches) {
+            boolean restricts = !match.matched.isEmpty() || !match.proof.isEmpty();
+            if (match.isLookup()) candidates.add(lookup(match));
+            else if (!match.index.ordered()) continue;
+            else if (restricts || hasUsefulOrder(match, joinSlots))
+                candidates.addAll(withBatch(match, scan(match, tableRows)));
+            hasCondition |= restricts;
+            if (match.index.ordered() && !goal.order().isEmpty() && !match.provides(goal.order())) {
+                IndexMatch backward = match.reversed(conditions);
+                if (backward.provides(goal.order()))
+                    candidates.add(
+                            backward.isLookup() ? lookup(backward) : scan(backward, tableRows));
+            }
+        }
+        if (!hasCondition || tableRows > SMALL_TABLE_ROWS)
+            candidates.addFirst(everything(tableRows));
+        return candidates;
+    }
+
+    private List<IndexMatch> matches() {
+        List<IndexMatch> matches = new ArrayList<>();
+        for (Index index : source.table().indexes())
+            matches.add(IndexMatch.of(source, index, conditions));
+        if (!(source.table() instanceof ComputedIndex.Owner owner)) return matches;
+        for (ComputedIndex computed : owner.computedIndexes()) {
+            computed.proof(source, conditions)
+                    .ifPresent(proof ->
+                            matches.add(
+                                    new IndexMatch(
+                                            source,
+                                            computed.index(),
+                                            computed.keyParts(source),
+                                            conditions,
+                                            proof)));
+        }
+        return matches;
+    }
+
+    private boolean hasUsefulOrder(IndexMatch match, BitSet joinSlots) {
+        List<Integer> order = match.order();
+        return (!goal.order().isEmpty() && match.provides(goal.order()))
+                || (!order.isEmpty() && joinSlots.get(order.getFirst()));
+    }
+
+    private CandidatePlan everything(double tableRows) {
+        double startup = Costs.ROUND_TRIP + planner.penalty("enable_seqscan");
+        Estimate estimate =
+                Estimate.of(rows, width, startup, startup)
+                        .plus(
+                                allRows(tableRows) * Costs.SCANNED_ROW
+                                        + Costs.returning(rows, width));
+        return CandidatePlan.of(new SourceOperator.OfTable(table), estimate)
+                .filter(conditions, estimate);
+    }
+
+    private double allRows(double tableRows) {
+        boolean analyzed = planner.estimator().statistics(source.table()).analyzedMicros() != 0;
+        return analyzed ? tableRows : Math.max(tableRows, UNKNOWN_SCAN_ROWS);
+    }
+
+    private CandidatePlan lookup(IndexMatch match) {
+        var lookup =
+                new KeyLookup(
+                        table,
+                        match.index,
+                        match.prefix,
+                        Conjunct.expressions(match.matched),
+                        null);
+        double cost = trips(match) * (Costs.ROUND_TRIP + match.prefixCount() * Costs.SEEK);
+        Estimate estimate =
+                Estimate.of(
+                        match.prefixCount(), planner.estimator().width(source.slots()), cost, cost);
+        boolean one = lookup.hasOneKey();
+        if (one) estimate = estimate.asOneRow();
+        return CandidatePlan.of(lookup, estimate)
+                .withOrder(one || match.provides(goal.order()), List.of())
+                .filter(without(match.exact), estimate);
+    }
+
+    private CandidatePlan scan(IndexMatch match, double tableRows) {
+        List<Conjunct> selecting = new ArrayList<>(match.matched);
+        match.proof.stream()
+                .filter(part -> !selecting.contains(part))
+                .toList()
+                .forEach(selecting::add);
+        double entries =
+                selecting.isEmpty()
+                        ? allRows(tableRows)
+                        : Math.max(
+                                1, tableRows * planner.selectivity(source.slots()).of(selecting));
+        double perEntry =
+                Costs.SCANNED_ROW
+                        + (match.index.primary() ? 0 : Costs.RETURNED_ROW + Costs.HANDLED_ROW)
+                        + (trips(match) - 1) * Costs.SEEK;
+        double startup = trips(match) * Costs.ROUND_TRIP + Costs.SEEK;
+        Estimate estimate =
+                Estimate.of(rows, width, startup, startup + (match.prefixCount() - 1) * Costs.SEEK)
+                        .plus(entries * perEntry + Costs.returning(rows, width));
+        return CandidatePlan.of(indexScan(match, match.matched), estimate)
+                .withOrder(match.provides(goal.order()), match.order())
+                .filter(without(match.matched), estimate);
+    }
+
+    private IndexScan indexScan(IndexMatch match, List<Conjunct> tested) {
+        return new IndexScan(
+                table,
+                match.index,
+                match.prefix,
+                match.lower,
+                match.upper,
+                Conjunct.expressions(tested));
+    }
+
+    /// The rows behind the entries of a secondary index cost a second round trip.
+    private int trips(IndexMatch match) {
+        return match.index.primary() || source.table().covers(match.index, table.used()) ? 1 : 2;
+    }
+
+    /// Adds the same plan with its keys fetched in batches, if they come from an outer row.
+    private List<CandidatePlan> withBatch(IndexMatch match, CandidatePlan single) {
+        HashMatch keys = goal.passes() == Goal.Passes.ONE ? null : batchKeys(match);
+        if (keys == null) return List.of(single);
+        List<Conjunct> outer = without(match.exact);
+        List<Conjunct> local = Conjunct.take(outer, condition -> condition.isLocalTo(source));
+        keys.residual().addAll(Conjunct.expressions(outer));
+        SlotAllocator slots = planner.slots();
+        var batched =
+                new BatchedScan(
+                        single.operator(),
+                        indexScan(match, local),
+                        keys,
+                        slots.usedAmong(source.slots()),
+                        slots.allocate(),
+                        slots.allocate());
+        Estimate alone = single.estimate();
+        double work = alone.rows() * Costs.HASHED_ROW - trips(match) * Costs.ROUND_TRIP;
+        return List.of(single, single.then(batched, alone.blocked(work)));
+    }
+
+    /// The keys are evaluated ahead of their time, so they must be values that cannot fail.
+    private @Nullable HashMatch batchKeys(IndexMatch match) {
+        if (!match.index.ordered()
+                || match.exact.stream().allMatch(condition -> condition.isLocalTo(source)))
+            return null;
+        var keys = new HashMatch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (Conjunct condition : match.matched) {
+            Comparison equality = Comparison.of(condition.expression(), source.slots());
+            if (!match.exact.contains(condition)) {
+                if (!condition.isLocalTo(source)) return null;
+            } else if (equality != null && cannotFail(equality.value())) {
+                keys.buildKeys().add(equality.subject());
+                keys.probeKeys().add(equality.value());
+            } else {
+                return null;
+            }
+        }
+        return keys.buildKeys().size() == match.prefix.size() ? keys : null;
+    }
+
+    private static boolean cannotFail(Expression value) {
+        return Columns.plain(value) != null
+                || value instanceof Constant
+                || value instanceof Parameter;
+    }
+
+    private List<Conjunct> without(List<Conjunct> checked) {
+        List<Conjunct> remaining = new ArrayList<>(conditions);
+        remaining.removeAll(checked);
+        return remaining;
+    }
+}

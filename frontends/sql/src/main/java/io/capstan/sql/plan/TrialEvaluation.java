@@ -1,0 +1,71 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Parameter;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.relation.PlanningContext;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Evaluates expressions while a statement is planned, for estimates alone: `now() - interval '1
+/// day'`, or a LIKE for the values of a histogram.
+final class TrialEvaluation {
+    private final Optional<PlanningContext> context;
+    private final SlotAllocator slots;
+
+    TrialEvaluation(Optional<PlanningContext> context, SlotAllocator slots) {
+        this.context = context;
+        this.slots = slots;
+    }
+
+    /// Empty if the value is null, or is not known before the statement runs.
+    Optional<Object> constant(Expression expression) {
+        if (expression instanceof Constant constant) return Optional.ofNullable(constant.value());
+        return Expressions.slots(expression).isEmpty() && isHarmless(expression)
+                ? attempt(execution -> Optional.ofNullable(expression.evaluate(execution)))
+                : Optional.empty();
+    }
+
+    /// For which of these values of its only slot the condition holds. Empty if it fails for one.
+    Optional<BitSet> matches(Expression condition, int slot, List<@Nullable Object> values) {
+        return attempt(execution -> {
+            var matches = new BitSet();
+            for (int i = 0; i < values.size(); i++) {
+                execution.set(slot, values.get(i));
+                matches.set(i, condition.holds(execution));
+            }
+            return Optional.of(matches);
+        });
+    }
+
+    /// Whether it needs no parameter or table, and has no effect. The clock may be read.
+    static boolean isHarmless(Expression expression) {
+        return !Expressions.anyMatch(
+                expression,
+                node ->
+                        node instanceof Parameter
+                                || node instanceof Subquery
+                                || node.volatility() == Volatility.VOLATILE
+                                || (node.volatility() == Volatility.STABLE
+                                        && node.type().category() != 'D'));
+    }
+
+    private <T> Optional<T> attempt(Function<Execution, Optional<T>> work) {
+        try {
+            return context.flatMap(
+                    session -> work.apply(new Execution(session, new Object[0], slots.count())));
+        } catch (SqlException error) {
+            if (error.state() == SqlState.QUERY_CANCELED) throw error;
+            return Optional.empty();
+        }
+    }
+}
