@@ -61,6 +61,18 @@ class FullPoolIT {
     }
 
     @Test
+    void aPipelineOfShortStatementsNeedsNoThread() throws IOException {
+        RawClient client = connect();
+        client.parse("s", "select id from t where id = $1").bind("", "s", "1").execute("", 0).sync();
+        start(connect(), "select pg_sleep(600)", 1, 0);
+
+        for (int i = 0; i < 200; i++)
+            client.bind("", "s", Integer.toString(1 + i % 9)).execute("", 0).message('S', "");
+        for (int i = 0; i < 200; i++)
+            assertThat(client.readUntil('Z')).isEqualTo("2 D:" + (1 + i % 9) + " C:SELECT 1 Z:I");
+    }
+
+    @Test
     void aCommitPassesAFullPoolAndAFullReserve() throws IOException {
         RawClient holder = lock(1);
         RawClient other = lock(2);

@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import java.net.SocketException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -97,6 +98,29 @@ class LimitsIT {
 
         assertThat(other.query("update t set n = n + 1 returning n"))
                 .isEqualTo("T D:1 C:UPDATE 1 Z:I");
+    }
+
+    @Test
+    void aClientThatPipelinesAndNeverReadsIsStoppedAndDisconnected() throws IOException {
+        RawClient client = connect();
+        client.query("create table wide (id int primary key, note text)");
+        client.query("insert into wide values (1, repeat('x', 30000))");
+        String padded = "select note from wide where id = 1" + " ".repeat(500);
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 200_000; i++) client.sendQuery(padded).send();
+                })
+                .isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void largeMessagesAndAnswersPassInPieces() throws IOException {
+        RawClient client = connect();
+        String text = "0123456789".repeat(300_000);
+        assertThat(client.query("select md5('" + text + "') = md5(repeat('0123456789', 300000))"))
+                .contains("D:t");
+        assertThat(client.query("copy (select repeat('0123456789', 300000)) to stdout"))
+                .isEqualTo("H d:" + text + " c C:COPY 1 Z:I");
     }
 
     @Test

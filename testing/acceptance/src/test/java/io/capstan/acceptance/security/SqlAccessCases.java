@@ -130,6 +130,28 @@ abstract class SqlAccessCases {
         assertThat(run(app, value)).isEqualTo("0");
     }
 
+    /// The first statement of each pair runs on the event loop, and the second in the pool.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select note from hidden where id = ?",
+                "select count(*) from hidden where id + 0 = ?",
+                "update hidden set note = '' where id = ?",
+                "update hidden set note = '' where id + 0 = ?"
+            })
+    void aPreparedStatementFailsAfterItsGrantIsRevoked(String sql) throws SQLException {
+        run(admin, "grant select, update on hidden to shop");
+        try (var statement = app.prepareStatement(sql)) {
+            statement.setInt(1, 1);
+            try {
+                for (int i = 0; i < 7; i++) statement.execute();
+            } finally {
+                run(admin, "revoke all on hidden from shop");
+            }
+            assertFails("42501", statement::execute);
+        }
+    }
+
     @Test
     void whatIsGrantedWorks() throws SQLException {
         run(
