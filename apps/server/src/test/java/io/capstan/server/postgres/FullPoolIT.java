@@ -63,7 +63,10 @@ class FullPoolIT {
     @Test
     void aPipelineOfShortStatementsNeedsNoThread() throws IOException {
         RawClient client = connect();
-        client.parse("s", "select id from t where id = $1").bind("", "s", "1").execute("", 0).sync();
+        client.parse("s", "select id from t where id = $1")
+                .bind("", "s", "1")
+                .execute("", 0)
+                .sync();
         start(connect(), "select pg_sleep(600)", 1, 0);
 
         for (int i = 0; i < 200; i++)
@@ -85,6 +88,18 @@ class FullPoolIT {
         assertThat(holder.run("commit").sync()).endsWith("C:COMMIT Z:I");
         for (RawClient waiter : List.of(first, other, queued))
             assertThat(waiter.readUntil('Z')).contains("C:UPDATE 1");
+    }
+
+    @Test
+    void aTransactionWithoutLocksGetsNoReservedThread() throws IOException {
+        RawClient reader = connect();
+        reader.query("begin; " + NEEDS_THREAD);
+        RawClient holder = lock(1);
+        start(connect(), WAITS, 1, 0);
+        start(reader, WAITS, 1, 1);
+
+        holder.query("rollback");
+        assertThat(reader.readUntil('Z')).isEqualTo("C:UPDATE 1 Z:T");
     }
 
     @Test

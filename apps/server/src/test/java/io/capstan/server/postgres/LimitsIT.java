@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import java.net.SocketException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,9 +107,10 @@ class LimitsIT {
         client.query("insert into wide values (1, repeat('x', 30000))");
         String padded = "select note from wide where id = 1" + " ".repeat(500);
 
-        assertThatThrownBy(() -> {
-                    for (int i = 0; i < 200_000; i++) client.sendQuery(padded).send();
-                })
+        assertThatThrownBy(
+                        () -> {
+                            for (int i = 0; i < 200_000; i++) client.sendQuery(padded).send();
+                        })
                 .isInstanceOf(SocketException.class);
     }
 

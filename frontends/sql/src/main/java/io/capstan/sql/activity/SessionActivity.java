@@ -69,6 +69,11 @@ public final class SessionActivity {
         return progress.query();
     }
 
+    /// Whether one of its open transactions has locked or written a row.
+    public boolean hasLockedOrWritten() {
+        return !transactions.isEmpty();
+    }
+
     public void follow(TableLocks locks) {
         tableLocks = locks::entries;
         writtenTables = locks::writtenOids;

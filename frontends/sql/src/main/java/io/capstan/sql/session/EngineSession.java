@@ -99,7 +99,7 @@ final class EngineSession implements SqlSession {
     @Override
     public boolean mayHoldLocks() {
         TransactionState state = context.state();
-        return state.started() != null
+        return context.activity().hasLockedOrWritten()
                 || !state.tableLocks().isEmpty()
                 || !state.advisoryLocks().isEmpty();
     }
