@@ -57,12 +57,15 @@ final class MultiShardRead {
         time = chooseTime();
     }
 
+    /// The moment before this turn is as late as all that the node has seen. A leader on this node
+    /// runs in the same turn, and its lease covers only the past: for the turn's own time it would
+    /// have to replicate an entry.
     private ReadTime chooseTime() {
         if (read.time().isExact()) return read.time();
         HybridTime least =
                 HybridTime.max(
                         read.time().time(),
-                        HybridTime.max(calls.now().hybrid(), request.token().seen()));
+                        HybridTime.max(calls.now().hybrid().previous(), request.token().seen()));
         if (read.time().choice() == ReadTime.Choice.LATEST_POSSIBLE)
             least = HybridTime.max(least, HybridTime.ofMillis(calls.now().wall().latestMillis()));
         return unasked.size() == 1 || read.lock().isPresent()
