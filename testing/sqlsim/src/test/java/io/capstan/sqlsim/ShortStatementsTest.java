@@ -41,6 +41,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
             loop insert into child values (1, 3), (2, 4)
             loop select t.n from child join t on t.id = parent where child.id = 2
             loop delete from child where id = 2
+            loop insert into log select 'none' where false
             loop insert into log values ('one')
             loop select n from t where id = 1 for update
             thread insert into t values (1, 1)
@@ -128,6 +129,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
         assertThat(requestsOf("update t set n = 2 where id = 1"))
                 .containsExactlyInAnyOrder("read", "lock");
         assertThat(requestsOf("insert into log values ('b')")).isEmpty();
+        assertThat(requestsOf("select n from t where id = 1")).isEmpty();
         assertThat(requestsOf("commit")).containsExactly("commit");
     }
 

@@ -42,8 +42,7 @@ final class KeyRangeCheck {
 
     static Optional<Outcome> refusal(ShardDescriptor shard, RowsToRead target) {
         return switch (target) {
-            case RowsToRead.Keys keys ->
-                    keys.keys().stream().flatMap(key -> outside(shard, key).stream()).findFirst();
+            case RowsToRead.Keys keys -> firstOutside(shard, keys.keys());
             case RowsToRead.Page page ->
                     shard.range().contains(page.start())
                             ? Optional.empty()
@@ -98,6 +97,14 @@ final class KeyRangeCheck {
                     new Outcome.Refused(
                             ErrorCode.MALFORMED, "a key is empty; it needs at least one byte"));
         return outside(shard, key);
+    }
+
+    private static Optional<Outcome> firstOutside(ShardDescriptor shard, List<Bytes> keys) {
+        for (Bytes key : keys) {
+            Optional<Outcome> refused = outside(shard, key);
+            if (refused.isPresent()) return refused;
+        }
+        return Optional.empty();
     }
 
     private static Optional<Outcome> outside(ShardDescriptor shard, Bytes key) {

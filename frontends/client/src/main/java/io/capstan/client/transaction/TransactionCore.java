@@ -20,6 +20,7 @@ import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -118,7 +119,8 @@ public final class TransactionCore {
                 true,
                 () -> {
                     TableBuffer table = buffer.of(entry);
-                    List<Bytes> unknown = keys.stream().filter(key -> !table.knows(key)).toList();
+                    List<Bytes> unknown = new ArrayList<>(keys);
+                    unknown.removeIf(table::knows);
                     return reads.fetch(table, unknown, lockingFrom(RUN_THAT_LOCKS_KEYS))
                             .then(found ->
                                     staged.over(table, keys, rowsOf(table, keys, found.rows())));
@@ -134,8 +136,8 @@ public final class TransactionCore {
                     requireWritable();
                     TableBuffer table = buffer.of(entry);
                     Set<Bytes> wanted = new LinkedHashSet<>(keys);
-                    List<Bytes> missing =
-                            wanted.stream().filter(key -> !table.isLocked(key, mode)).toList();
+                    List<Bytes> missing = new ArrayList<>(wanted);
+                    missing.removeIf(key -> table.isLocked(key, mode));
                     return reads.fetch(table, missing, Optional.of(new Locking(mode, policy)))
                             .then(found -> {
                                 found.skipped().forEach(wanted::remove);

@@ -1,11 +1,11 @@
 package io.capstan.sql.schema;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// A table with its indexes and constraints.
 ///
@@ -86,11 +86,11 @@ public record TableDefinition(
 
     /// The storage ids of the rows and of all indexes.
     public List<Integer> storageIds() {
-        return Stream.concat(
-                        Stream.of(storage.id()),
-                        allIndexes.stream().map(IndexDefinition::storageId))
-                .filter(id -> id != 0)
-                .toList();
+        List<Integer> ids = new ArrayList<>();
+        if (storage.id() != 0) ids.add(storage.id());
+        for (IndexDefinition index : allIndexes)
+            if (index.storageId() != 0) ids.add(index.storageId());
+        return ids;
     }
 
     @Override

@@ -156,7 +156,7 @@ final class RowPlan implements Plan {
     private StatementResult modify(DmlPlan plan, Execution execution) {
         AffectedRows affected = plan.execute(execution);
         context.writes().finish();
-        context.transaction().verifyWrittenTables();
+        context.transaction().verifyWrittenTables(affected.count() > 0);
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
         StatementResult result =
                 StatementResult.of(command + " " + affected.count(), affected.returned());

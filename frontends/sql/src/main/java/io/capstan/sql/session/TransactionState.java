@@ -171,7 +171,7 @@ final class TransactionState {
 
     /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
     void commitStore() {
-        if (started != null) started.commit(settings.commitProtocol());
+        if (started != null) started.commit(settings::commitProtocol);
         started = null;
     }
 

@@ -26,7 +26,7 @@ public final class HiddenWrites {
     /// Returns false if the store cannot stage. A change of the table shows now, not after all
     /// rows.
     public boolean add(Map<Bytes, @Nullable Bytes> values) {
-        transaction.verifyWrittenTables();
+        transaction.verifyWrittenTables(true);
         return staging.stageHidden(keyspace, values);
     }
 

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// Decides which reads of a transaction verify the catalog's version and the versions of its
 /// tables.
 ///
-/// A lookup verifies them for free, but a lock or scan needs a round trip for it. So the first
-/// write of a block also verifies the tables that the session wrote last, and writes of those
-/// tables soon afterwards verify nothing. That is safe because the commit verifies every written
-/// table; an earlier check only saves the transaction from failing there.
+/// A lookup and the first lock verify them for free, but a later lock or a scan needs a round trip.
+/// So the first write of a block also verifies the tables that the session wrote last, and writes
+/// of those tables soon afterwards verify nothing. That is safe because the commit verifies every
+/// written table; an earlier check only saves the transaction from failing there.
 ///
 /// Example: a session repeats `BEGIN; UPDATE a; UPDATE b; COMMIT` under READ COMMITTED.
 ///
@@ -41,6 +41,9 @@ final class SchemaChecks {
     /// For this long, a write relies on an earlier check of its transaction.
     static final long TRUST_MICROS = 250_000;
 
+    /// Reading a row that was locked later than so many others verifies the catalog again.
+    private static final int MAX_LOCKED_KEYS = 16;
+
     private final Database database;
     private final KvTransaction store;
     private final Isolation isolation;
@@ -48,6 +51,7 @@ final class SchemaChecks {
     private final List<TableVersionRow> written = new ArrayList<>();
     private final Set<TableVersionRow> readSerializably = new LinkedHashSet<>();
     private final Set<TableVersionRow> verified = new LinkedHashSet<>();
+    private final List<Bytes> lockedKeys = new ArrayList<>();
     private List<TableVersionRow> guessed = List.of();
     private long trustedUntilMicros;
     private boolean verifiedInStatement;
@@ -118,6 +122,15 @@ final class SchemaChecks {
                 && verified.containsAll(written)
                 && isRecent()
                 && database.cachedCatalog().version() == catalog.version();
+    }
+
+    void noteLocked(List<Bytes> keys) {
+        if (lockedKeys.size() + keys.size() <= MAX_LOCKED_KEYS) lockedKeys.addAll(keys);
+    }
+
+    /// Whether these rows are locked, and their table [is trusted][#isTrusted].
+    boolean trustsRows(TableDefinition table, List<Bytes> keys, SqlCatalog catalog) {
+        return lockedKeys.containsAll(keys) && isTrusted(TableVersionRow.of(table), catalog);
     }
 
     private boolean isRecent() {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction of the store with the catalog that it sees.
@@ -57,7 +58,7 @@ public final class SqlTransaction {
     private SqlCatalog committed;
     private @Nullable SqlCatalog edited;
     private @Nullable SchemaChange schemaChange;
-    private boolean verifiedAtAnyReplica;
+    private boolean needsNoCatalogRead;
     private boolean holdsLocks;
     private boolean inBlock;
     private boolean loadsInStatement;
@@ -100,7 +101,7 @@ public final class SqlTransaction {
         optimistic = false;
         hasSkippedLock = false;
         reads.clear();
-        verifiedAtAnyReplica = false;
+        needsNoCatalogRead = false;
         checks.beginStatement();
         quorumRows.clear();
         store.beginStatement();
@@ -267,6 +268,26 @@ public final class SqlTransaction {
         return checks.verifyWith(committed, inBlock, read);
     }
 
+    /// The store has the rows that it has locked, so reading them needs no more checks than
+    /// locking.
+    List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys) {
+        String keyspace = table.storage().keyspace().name();
+        if (!checks.trustsRows(table, keys, committed))
+            return read(reader -> reader.getAll(keyspace, keys));
+        needsNoCatalogRead = true;
+        return store.getAll(keyspace, keys);
+    }
+
+    List<@Nullable Bytes> lockAll(
+            TableDefinition table, List<Bytes> keys, KvTransaction.LockMode mode) {
+        List<@Nullable Bytes> values =
+                lock(
+                        table,
+                        locker -> locker.lockAll(table.storage().keyspace().name(), keys, mode));
+        checks.noteLocked(keys);
+        return values;
+    }
+
     <T extends @Nullable Object> T lock(TableDefinition table, Function<KvTransaction, T> lock) {
         T result =
                 checks.isTrusted(TableVersionRow.of(table), committed)
@@ -313,7 +334,7 @@ public final class SqlTransaction {
 
     /// Verifies the catalog with a read of its own, unless the statement has already done so.
     public void verifyCatalog() {
-        if (verifiedAtAnyReplica || checks.isUpToDate()) return;
+        if (needsNoCatalogRead || checks.isUpToDate()) return;
         // Reading a key that never exists adds no conflict under SERIALIZABLE.
         var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
     }
@@ -325,8 +346,8 @@ public final class SqlTransaction {
 
     /// For a statement that may have written without a read. It follows a change of its table now,
     /// where the commit could only fail; and the commit then needs no read of its own.
-    public void verifyWrittenTables() {
-        if (optimistic && checks.leaveToCommit(committed)) return;
+    public void verifyWrittenTables(boolean hasWritten) {
+        if (optimistic && hasWritten && checks.leaveToCommit(committed)) return;
         if (isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
             verifyCatalog();
         else verifyCatalogOnce();
@@ -334,7 +355,7 @@ public final class SqlTransaction {
 
     /// Quorum tables must stay available while the catalog's shard has no leader.
     private void verifyCatalogAtAnyReplica() {
-        if (verifiedAtAnyReplica || checks.isUpToDate()) return;
+        if (needsNoCatalogRead || checks.isUpToDate()) return;
         Bytes version =
                 database.store()
                         .get(
@@ -342,7 +363,7 @@ public final class SqlTransaction {
                                 StorageKeys.CATALOG_VERSION,
                                 Consistency.EVENTUAL);
         if (Database.version(version) > committed.version()) verifyCatalog();
-        verifiedAtAnyReplica = true;
+        needsNoCatalogRead = true;
     }
 
     /// Returns to the state before a statement whose expectation failed, and removes the cause.
@@ -434,14 +455,15 @@ public final class SqlTransaction {
     }
 
     private List<TableVersionRow> lockedDependencies() {
+        if (tableLocks.isEmpty()) return List.of();
         return checks.written().stream()
                 .filter(row -> tableLocks.mode(row.tableOid()) != null)
                 .toList();
     }
 
     /// After a failure, the caller rolls back.
-    public void commit(CommitProtocol protocol) {
-        if (writesOrLocks()) store.useCommitProtocol(protocol);
+    public void commit(Supplier<CommitProtocol> protocol) {
+        if (writesOrLocks()) store.useCommitProtocol(protocol.get());
         for (TableVersionRow row : lockedDependencies())
             lockForDependency(committed.table(row.tableOid()));
         if (schemaChange == null) {

@@ -22,11 +22,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         if (keys.isEmpty()) return new ArrayList<>();
         return transaction
                 .reads()
-                .get(
-                        keyspace(),
-                        keys,
-                        null,
-                        rest -> transaction.read(store -> store.getAll(keyspace(), rest)));
+                .get(keyspace(), keys, null, rest -> transaction.getAll(table, rest));
     }
 
     @Override
@@ -77,13 +73,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
             if (lock.exclusive() && transaction.skipsLock()) return getAll(keys);
             return transaction
                     .reads()
-                    .get(
-                            keyspace(),
-                            keys,
-                            lock,
-                            rest ->
-                                    transaction.lock(
-                                            table, store -> store.lockAll(keyspace(), rest, mode)));
+                    .get(keyspace(), keys, lock, rest -> transaction.lockAll(table, rest, mode));
         }
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) {
