@@ -7,6 +7,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.plan.Conjunct;
 import io.capstan.sql.plan.Planner;
 import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.plan.Source;
@@ -100,6 +101,13 @@ final class BindingState {
             }
         }
         return value;
+    }
+
+    /// Notes conditions of WHERE or ON over `from` that were bound since `mark`.
+    void noteConditions(List<Conjunct> conditions, Source from, Mark mark) {
+        List<SlotValue> own = new ArrayList<>(referencesSince(mark));
+        own.removeIf(reference -> !from.slots().get(reference.slot()));
+        slots.noteConditions(conditions, own);
     }
 
     List<SlotValue> referencesSince(Mark mark) {

@@ -35,9 +35,12 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
         if (join.natural() || !join.using().isEmpty()) {
             return using(left, right, both);
         }
+        BindingState.Mark beforeOn = state.mark();
         Expression on =
                 new ExpressionBinder(state, from.scopeOf(both), Clause.JOIN).condition(join.on());
-        return new BoundFrom(source(left.source(), right.source(), on), both);
+        Source.Join joined = source(left.source(), right.source(), on);
+        state.noteConditions(joined.conditions(), joined, beforeOn);
+        return new BoundFrom(joined, both);
     }
 
     private BoundFrom side(FromItem item, FromBinder.Place place, boolean nullable) {
@@ -64,7 +67,7 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
         }
     }
 
-    private Source source(Source first, Source second, Expression on) {
+    private Source.Join source(Source first, Source second, Expression on) {
         return switch (join.kind()) {
             case INNER -> Source.join(Source.JoinKind.INNER, first, second, on);
             case LEFT -> Source.join(Source.JoinKind.LEFT, first, second, on);

@@ -71,7 +71,9 @@ final class SelectBinder {
     }
 
     private BoundQuery bindClauses(ExpressionBinder binder, BoundFrom from, TargetList targets) {
+        BindingState.Mark beforeWhere = state.mark();
         List<Conjunct> where = Conjunct.split(binder.in(Clause.WHERE).condition(select.where()));
+        state.noteConditions(where, from.source(), beforeWhere);
         Expression having = binder.in(Clause.HAVING).condition(select.having());
         List<Integer> sortKeys = sortKeys(targets);
         List<Integer> groupKeys = targets.resolve(flatten(select.groupBy()), Clause.GROUP_BY);
@@ -212,7 +214,13 @@ final class SelectBinder {
         locking.refuseWith(!calls.windows().isEmpty(), "window functions");
         locking.refuseWith(
                 !calls.setCalls().isEmpty(), "set-returning functions in the target list");
-        return locking.finish(from.names());
+        List<LogicalQuery.TableLock> locks = locking.finish(from.names());
+        // A lock checks the conditions again.
+        if (!locks.isEmpty())
+            from.source().slots().stream()
+                    .filter(state.slots::isUsed)
+                    .forEach(state.slots::markUsed);
+        return locks;
     }
 
     private LogicalQuery.@Nullable Grouping grouping(

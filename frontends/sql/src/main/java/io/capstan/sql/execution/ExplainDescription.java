@@ -9,28 +9,31 @@ import org.jspecify.annotations.Nullable;
 /// What EXPLAIN shows of an operator.
 ///
 /// @param expressions those whose subqueries appear below the operator
+/// @param tables those that the operator itself reads or locks
 public record ExplainDescription(
         String title,
         List<String> details,
         List<Expression> expressions,
         List<Operator> inputs,
-        List<Alternative> alternatives) {
+        List<Alternative> alternatives,
+        List<TableColumns> tables) {
     /// An operator that takes over under some condition.
     public record Alternative(String condition, Operator operator) {}
 
     static ExplainDescription of(String title, Operator... inputs) {
-        return new ExplainDescription(title, List.of(), List.of(), List.of(inputs), List.of());
+        return new ExplainDescription(
+                title, List.of(), List.of(), List.of(inputs), List.of(), List.of());
     }
 
     ExplainDescription withTitle(String newTitle) {
-        return new ExplainDescription(newTitle, details, expressions, inputs, alternatives);
+        return new ExplainDescription(newTitle, details, expressions, inputs, alternatives, tables);
     }
 
     /// Adds a line, unless `text` is empty.
     ExplainDescription with(String label, String text) {
         if (text.isEmpty()) return this;
         List<String> lines = concat(details, List.of(label + ": " + text));
-        return new ExplainDescription(title, lines, expressions, inputs, alternatives);
+        return new ExplainDescription(title, lines, expressions, inputs, alternatives, tables);
     }
 
     ExplainDescription withConditions(String label, List<Expression> conditions) {
@@ -41,13 +44,17 @@ public record ExplainDescription(
 
     ExplainDescription using(List<Expression> more) {
         return new ExplainDescription(
-                title, details, concat(expressions, more), inputs, alternatives);
+                title, details, concat(expressions, more), inputs, alternatives, tables);
+    }
+
+    ExplainDescription reading(List<TableColumns> read) {
+        return new ExplainDescription(title, details, expressions, inputs, alternatives, read);
     }
 
     ExplainDescription orElse(String condition, @Nullable Operator other) {
         if (other == null) return this;
         List<Alternative> all = concat(alternatives, List.of(new Alternative(condition, other)));
-        return new ExplainDescription(title, details, expressions, inputs, all);
+        return new ExplainDescription(title, details, expressions, inputs, all, tables);
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {

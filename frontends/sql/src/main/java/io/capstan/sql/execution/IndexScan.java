@@ -101,6 +101,7 @@ public record IndexScan(
                                 + index.name()
                                 + " on "
                                 + table.label())
+                .reading(List.of(table))
                 .withConditions("Index Cond", conditions);
     }
 }

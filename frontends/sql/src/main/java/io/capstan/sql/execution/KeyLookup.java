@@ -76,6 +76,7 @@ public record KeyLookup(
                                 + index.name()
                                 + " on "
                                 + table.label())
+                .reading(List.of(table))
                 .withConditions("Index Cond", conditions);
     }
 

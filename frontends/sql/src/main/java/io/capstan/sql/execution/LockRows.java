@@ -122,6 +122,7 @@ public record LockRows(
 
     @Override
     public ExplainDescription describe() {
-        return ExplainDescription.of("LockRows", input);
+        return ExplainDescription.of("LockRows", input)
+                .reading(locks.stream().map(KeyLookup::table).toList());
     }
 }

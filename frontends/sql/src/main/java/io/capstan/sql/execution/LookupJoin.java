@@ -63,6 +63,7 @@ public record LookupJoin(
                         + " on "
                         + right.table().label();
         return ExplainDescription.of(title, left)
+                .reading(List.of(right.table()))
                 .withConditions("Index Cond", right.conditions())
                 .withConditions("Join Filter", conditions);
     }

@@ -19,7 +19,7 @@ public sealed interface SourceOperator extends Operator {
 
         @Override
         public ExplainDescription describe() {
-            return ExplainDescription.of("Seq Scan on " + table.label());
+            return ExplainDescription.of("Seq Scan on " + table.label()).reading(List.of(table));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.BaseTable;
@@ -10,9 +11,15 @@ import java.util.BitSet;
 /// One use of a table in a query, and the slots of its columns.
 ///
 /// @param used the positions of the columns that the query reads
-public record TableColumns(BaseTable table, String alias, SlotList slots, BitSet used) {
+/// @param filterOnly those of them that only the conditions of the scan itself read
+public record TableColumns(
+        BaseTable table, String alias, SlotList slots, BitSet used, BitSet filterOnly) {
     TableReader reader(Execution execution) {
-        return table.reader(execution.context());
+        TableReader reader = table.reader(execution.context());
+        ExecutionStatistics statistics = execution.statistics();
+        return statistics == null
+                ? reader
+                : reader.counting(statistics.of(this).traffic(), execution.context());
     }
 
     String label() {

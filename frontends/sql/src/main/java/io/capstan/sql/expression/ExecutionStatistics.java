@@ -1,5 +1,6 @@
 package io.capstan.sql.expression;
 
+import io.capstan.sql.relation.Traffic;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,11 +11,17 @@ public final class ExecutionStatistics {
     /// How often one operator started, and how many rows it returned in total.
     public static final class Counter {
         private final Object operator;
+        private final Traffic traffic = new Traffic();
         private long loops;
         private long rows;
 
         private Counter(Object operator) {
             this.operator = operator;
+        }
+
+        /// For the use of a table, which is counted like an operator.
+        public Traffic traffic() {
+            return traffic;
         }
 
         public void countLoop() {

@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Expressions;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Plans a FROM clause with its conditions. Each is checked as early as its slots allow, except
 /// those that have effects or run a subquery for each row: they see only the rows of the whole
@@ -90,12 +91,13 @@ record FromPlanner(Planner planner, Goal goal) {
     }
 
     private CandidatePlan joined(JoinList list, Goal wanted) {
-        if (list.members().size() > 1)
-            return new JoinOrder(
-                            planner,
-                            list.with(ImpliedConditions.of(list, planner.functions())),
-                            wanted)
-                    .plan();
+        if (list.members().size() > 1) {
+            List<Conjunct> implied = ImpliedConditions.of(list, planner.functions());
+            planner.slots().noteConditions(implied, List.of());
+            List<Conjunct> all =
+                    Stream.concat(list.conditions().stream(), implied.stream()).toList();
+            return new JoinOrder(planner, list.with(all), wanted).plan();
+        }
         Source source = list.members().getFirst().source();
         boolean decorrelatesHere =
                 wanted.passes() == Goal.Passes.UNKNOWN && source.dependencies().isEmpty();

@@ -16,6 +16,12 @@ record HashedRows(Planner planner, Estimate held, HashMatch match) {
         return Costs.fits(held, planner.memoryBytes());
     }
 
+    /// If it overflows although it should fit easily, its size is anybody's guess, and an index is
+    /// the safer way. A table that is only somewhat too large is better read from the file.
+    boolean shouldSpill() {
+        return !Costs.fits(held, planner.memoryBytes() * 3 / 4);
+    }
+
     /// With the cost of the rows themselves.
     double buildCost() {
         return held.total() + held.rows() * (Costs.HASHED_ROW + (fits() ? 0 : Costs.SPILLED_ROW));

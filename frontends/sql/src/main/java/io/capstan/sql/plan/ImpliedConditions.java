@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Adds the conditions that follow from those of a join, so that more tables can be joined directly
-/// and read through an index: from `a.x = b.x AND b.x = c.x AND c.x = 5` follow `a.x = c.x`, `a.x =
-/// 5` and `b.x = 5`.
+/// Finds the conditions that follow from those of a join, so that more tables can be joined
+/// directly and read through an index: from `a.x = b.x AND b.x = c.x AND c.x = 5` follow `a.x =
+/// c.x`, `a.x = 5` and `b.x = 5`.
 final class ImpliedConditions {
     /// A larger class of equal columns gets no further equalities between them.
     private static final int MAX_CLASS_SIZE = 8;
 
     private final FunctionCatalog functions;
     private final BitSet innerSlots;
-    private final List<Conjunct> conditions;
+    private final List<Conjunct> conditions = new ArrayList<>();
 
     /// Each class maps the slots of equal columns to their expressions.
     private final List<Map<Integer, Expression>> classes = new ArrayList<>();
@@ -35,7 +35,7 @@ final class ImpliedConditions {
 
     private ImpliedConditions(FunctionCatalog functions, JoinList list) {
         this.functions = functions;
-        conditions = new ArrayList<>(list.conditions());
+
         innerSlots = new BitSet();
         for (JoinList.Member member : list.members()) {
             if (member.type() == JoinType.INNER) innerSlots.or(member.source().slots());
@@ -43,7 +43,6 @@ final class ImpliedConditions {
         for (Conjunct condition : list.conditions()) note(condition, list.slots());
     }
 
-    /// The list's conditions, followed by those that they imply.
     static List<Conjunct> of(JoinList list, FunctionCatalog functions) {
         var implied = new ImpliedConditions(functions, list);
         implied.classes.forEach(implied::complete);

@@ -240,7 +240,7 @@ final class JoinMethods {
                                             build.build(),
                                             step.right().slots,
                                             step.right().dependencies,
-                                            table.fits() ? indexed.get() : null),
+                                            table.shouldSpill() ? null : indexed.get()),
                                     estimate));
         }
         merges.offer(step, !table.fits() || hashPenalty > 0);

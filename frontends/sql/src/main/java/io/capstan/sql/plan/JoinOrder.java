@@ -26,6 +26,10 @@ final class JoinOrder {
     private final Goal goal;
     private final double passes;
     private final List<JoinedSet> singles = new ArrayList<>();
+
+    /// The slots that no join needs to hold.
+    private final BitSet filterOnly = new BitSet();
+
     private final JoinSizes sizes;
     private final JoinMethods methods;
 
@@ -54,6 +58,7 @@ final class JoinOrder {
         Goal own = (servesGoal ? goal : goal.allRows()).with(passesOf(source));
         List<CandidatePlan> plans = new ArrayList<>();
         if (source instanceof Source.Stored table) {
+            filterOnly.or(planner.slots().readOnlyBy(node.local(), table));
             plans.addAll(
                     new TablePlanner(planner, table, node.local(), own)
                             .candidates(graph.joinSlotsOf(JoinGraph.only(member))));
@@ -76,7 +81,9 @@ final class JoinOrder {
     }
 
     private JoinedSet newSet(BitSet members, double rows) {
-        return new JoinedSet(members, rows, graph, planner.estimator(), goal, passes);
+        BitSet row = SlotSets.difference(graph.slotsOf(members), filterOnly);
+        return new JoinedSet(
+                members, row, rows, planner.estimator().width(row), graph, goal, passes);
     }
 
     CandidatePlan plan() {

@@ -13,7 +13,10 @@ final class JoinedSet {
     private static final int MAX_PATHS = 5;
 
     final BitSet members;
+
+    /// The slots of its rows that later steps may read.
     final BitSet slots;
+
     final BitSet neighbours;
 
     /// The slots outside the join that its rows depend on.
@@ -32,20 +35,21 @@ final class JoinedSet {
     /// `passes`: how often the whole join runs.
     JoinedSet(
             BitSet members,
+            BitSet slots,
             double rows,
+            int width,
             JoinGraph graph,
-            Estimator estimator,
             Goal goal,
             double passes) {
         this.members = members;
         this.rows = rows;
         this.goal = goal;
         this.passes = passes;
-        slots = graph.slotsOf(members);
+        this.slots = slots;
         neighbours = graph.neighboursOf(members);
         dependencies = graph.dependenciesOf(members);
         joinSlots = graph.joinSlotsOf(members);
-        width = estimator.width(slots);
+        this.width = width;
     }
 
     JoinPath cheapest() {

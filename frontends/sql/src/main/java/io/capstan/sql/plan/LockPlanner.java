@@ -9,6 +9,7 @@ import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowLock;
+import java.util.BitSet;
 import java.util.List;
 
 /// Adds row locks to a plan. A lock returns the row, so a lookup by primary key locks without
@@ -84,7 +85,7 @@ record LockPlanner(
         List<KeyValues> key =
                 source.primaryKey().stream().<KeyValues>map(KeyValues.One::new).toList();
         return new KeyLookup(
-                planner.columnsOf(source),
+                planner.columnsOf(source, new BitSet()),
                 source.table().primaryIndex().orElseThrow(),
                 key,
                 List.of(),

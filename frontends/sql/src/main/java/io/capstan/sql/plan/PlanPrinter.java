@@ -4,6 +4,7 @@ import io.capstan.sql.execution.ExplainDescription;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
@@ -57,6 +58,14 @@ public final class PlanPrinter {
                         + (statistics == null ? "" : " " + statistics.of(operator).summary()));
         String indent = " ".repeat(prefix.length() + 2);
         description.details().forEach(detail -> lines.add(indent + detail));
+        if (statistics != null) {
+            for (TableColumns table : description.tables())
+                statistics
+                        .of(table)
+                        .traffic()
+                        .summary()
+                        .ifPresent(text -> lines.add(indent + text));
+        }
         for (Operator input : description.inputs()) {
             if (isNew(input)) printOperator(input, indent + ARROW);
         }

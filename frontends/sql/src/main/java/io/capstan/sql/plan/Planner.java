@@ -202,12 +202,16 @@ public final class Planner {
                                 : tested.filtered(selectivity(row).of(conditions)));
     }
 
-    TableColumns columnsOf(Source.Stored source) {
+    /// `filterOnly`: the slots that nothing reads after the scan.
+    TableColumns columnsOf(Source.Stored source, BitSet filterOnly) {
         var used = new BitSet();
+        var unneeded = new BitSet();
         for (int i = 0; i < source.columns().size(); i++) {
-            used.set(i, slots.isUsed(source.columns().get(i).slot()));
+            int slot = source.columns().get(i).slot();
+            used.set(i, slots.isUsed(slot));
+            unneeded.set(i, filterOnly.get(slot));
         }
         return new TableColumns(
-                source.table(), source.alias(), SlotList.of(source.columns()), used);
+                source.table(), source.alias(), SlotList.of(source.columns()), used, unneeded);
     }
 }

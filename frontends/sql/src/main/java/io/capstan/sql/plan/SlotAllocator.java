@@ -3,13 +3,22 @@ package io.capstan.sql.plan;
 import io.capstan.sql.execution.StateCache;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /// Hands out the slots of one statement, and knows which of them are read. Columns that nothing
 /// reads are neither decoded nor held in memory.
 public final class SlotAllocator {
     private final BitSet used = new BitSet();
     private int count;
+
+    /// How often each slot is read outside the conditions of WHERE and ON.
+    private int[] otherUses = new int[16];
+
+    private final List<Conjunct> conditions = new ArrayList<>();
 
     public int allocate() {
         return count++;
@@ -21,6 +30,31 @@ public final class SlotAllocator {
 
     public void markUsed(int slot) {
         used.set(slot);
+        if (slot >= otherUses.length) otherUses = Arrays.copyOf(otherUses, 2 * slot);
+        otherUses[slot]++;
+    }
+
+    /// Notes that these conditions account for some uses that were marked.
+    public void noteConditions(List<Conjunct> noted, List<SlotValue> uses) {
+        conditions.addAll(noted);
+        for (SlotValue use : uses) otherUses[use.slot()]--;
+    }
+
+    /// The slots of a table that nothing reads once its own among these conditions are checked.
+    BitSet readOnlyBy(List<Conjunct> checked, Source.Stored table) {
+        var slots = new BitSet();
+        for (Conjunct condition : checked) {
+            if (condition.isLocalTo(table)) slots.or(condition.slots());
+        }
+        for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+            if (otherUses[slot] > 0) slots.clear(slot);
+        }
+        for (Conjunct other : conditions) {
+            if (other.slots().intersects(slots)
+                    && !(other.isLocalTo(table) && checked.contains(other)))
+                slots.andNot(other.slots());
+        }
+        return slots;
     }
 
     /// Lets the planner skip those outputs of a subquery that nothing marks as used from now on.

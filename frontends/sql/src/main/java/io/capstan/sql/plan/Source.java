@@ -69,7 +69,7 @@ public sealed interface Source {
         return new Fixed(SourceOperator.oneRow(), 1, new BitSet(), new BitSet());
     }
 
-    static Source join(JoinKind kind, Source left, Source right, Expression condition) {
+    static Join join(JoinKind kind, Source left, Source right, Expression condition) {
         BitSet slots = SlotSets.union(left.slots(), right.slots());
         BitSet read = SlotSets.union(left.dependencies(), right.dependencies());
         condition.addSlotsTo(read);

@@ -31,6 +31,10 @@ final class TablePlanner {
     private final Planner planner;
     private final Source.Stored source;
     private final TableColumns table;
+
+    /// The slots that are read after the scan.
+    private final BitSet row;
+
     private final List<Conjunct> conditions;
     private final Goal goal;
     private double rows;
@@ -39,7 +43,9 @@ final class TablePlanner {
     TablePlanner(Planner planner, Source.Stored source, List<Conjunct> conditions, Goal goal) {
         this.planner = planner;
         this.source = source;
-        this.table = planner.columnsOf(source);
+        BitSet filterOnly = planner.slots().readOnlyBy(conditions, source);
+        this.table = planner.columnsOf(source, filterOnly);
+        this.row = SlotSets.difference(source.slots(), filterOnly);
         this.conditions = conditions;
         this.goal = goal;
     }
@@ -59,7 +65,7 @@ final class TablePlanner {
     private List<CandidatePlan> compare(List<IndexMatch> matches, BitSet joinSlots) {
         double tableRows = planner.estimator().rows(source);
         rows = tableRows * planner.selectivity(source.slots()).of(conditions);
-        width = planner.estimator().width(source.slots());
+        width = planner.estimator().width(row);
         List<CandidatePlan> candidates = new ArrayList<>();
         boolean hasCondition = false;
         for (IndexMatch match : matches) {
@@ -132,8 +138,7 @@ final class TablePlanner {
                         null);
         double cost = trips(match) * (Costs.ROUND_TRIP + match.prefixCount() * Costs.SEEK);
         Estimate estimate =
-                Estimate.of(
-                        match.prefixCount(), planner.estimator().width(source.slots()), cost, cost);
+                Estimate.of(match.prefixCount(), planner.estimator().width(row), cost, cost);
         boolean one = lookup.hasOneKey();
         if (one) estimate = estimate.asOneRow();
         return CandidatePlan.of(lookup, estimate)
@@ -193,7 +198,7 @@ final class TablePlanner {
                         single.operator(),
                         indexScan(match, local),
                         keys,
-                        slots.usedAmong(source.slots()),
+                        slots.usedAmong(row),
                         slots.allocate(),
                         slots.allocate());
         Estimate alone = single.estimate();

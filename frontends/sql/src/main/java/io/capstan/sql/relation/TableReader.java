@@ -31,6 +31,9 @@ public interface TableReader {
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
 
+    /// The same reader, which notes its requests.
+    TableReader counting(Traffic traffic, StatementContext context);
+
     /// Whether an update can give a row another primary key.
     default boolean keysCanChange() {
         return true;

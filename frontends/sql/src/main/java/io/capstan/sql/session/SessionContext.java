@@ -23,6 +23,8 @@ import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
@@ -62,6 +64,7 @@ final class SessionContext implements WriteContext, PlanningContext {
     private final Optional<AccessPolicy> policy;
     private final MemoryAccounting accounting;
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
+    private final Map<Keyspace, List<KvShards.Shard>> shards = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
     private @Nullable SqlCatalog shownCatalog;
@@ -162,6 +165,7 @@ final class SessionContext implements WriteContext, PlanningContext {
         writes = null;
         shownCatalog = null;
         shownStatistics = null;
+        shards.clear();
         functionUsedCatalog = false;
         repeatable = true;
         restartable = mayRestart;
@@ -292,6 +296,12 @@ final class SessionContext implements WriteContext, PlanningContext {
     @Override
     public boolean isEnabled(String setting) {
         return settings.get(setting).equals("on");
+    }
+
+    @Override
+    public List<KvShards.Shard> shardsOf(Keyspace keyspace) {
+        return shards.computeIfAbsent(
+                keyspace, _ -> database.store().shards().list(keyspace.name()));
     }
 
     @Override

@@ -12,13 +12,18 @@ import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.ScanPages;
+import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.relation.Traffic;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.store.RangeScan;
 import io.capstan.sql.store.ScanProgram;
+import io.capstan.sql.table.transaction.CountedRows;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -165,6 +170,18 @@ record StoredTableReader(
                             : new IndexEntries(table, index)
                                     .row(entryKeys.get(rows.size()), value, columns));
         return rows;
+    }
+
+    @Override
+    public TableReader counting(Traffic traffic, StatementContext context) {
+        Keyspace keyspace = table.definition().storage().keyspace();
+        List<KvShards.Shard> shards = ((TableContext) context).shardsOf(keyspace);
+        return new StoredTableReader(
+                table,
+                new CountedRows(store, keyspace, shards, traffic),
+                fetchSize,
+                memory,
+                pushdown);
     }
 
     @Override

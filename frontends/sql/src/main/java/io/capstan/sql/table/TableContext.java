@@ -2,6 +2,8 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -13,6 +15,9 @@ public interface TableContext extends StatementContext {
     SqlTransaction transaction();
 
     Sequences sequences();
+
+    /// As they were when the statement first asked.
+    List<KvShards.Shard> shardsOf(Keyspace keyspace);
 
     PushdownMode pushdown();
 

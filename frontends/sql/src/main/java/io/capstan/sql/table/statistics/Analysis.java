@@ -1,12 +1,16 @@
 package io.capstan.sql.table.statistics;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.store.RangeScan;
+import io.capstan.sql.store.ScanProgram;
+import io.capstan.sql.store.ScanSource;
 import io.capstan.sql.table.RowFormat;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.Database;
@@ -15,7 +19,6 @@ import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.Function;
 
 /// The result of reading all rows of a table once.
 ///
@@ -29,22 +32,26 @@ record Analysis(
     private static final int MAX_LISTED_VALUES = 2000;
 
     static Analysis of(
-            TableDefinition table,
-            Function<KvScan, KvPage> source,
-            Changes includes,
-            Database database) {
+            TableDefinition table, ScanSource source, Changes includes, Database database) {
         var sample = new RowSample();
-        KvScan all =
-                KvScan.ofPrefix(
-                        table.storage().keyspace().name(),
-                        StorageKeys.prefix(table.storage().id()),
-                        KvCursor.MAX_PAGE_ROWS);
-        var pages = new KvCursor(source, all);
+        Bytes prefix = StorageKeys.prefix(table.storage().id());
+        List<KeyRange> all = List.of(new KeyRange(prefix, prefix.prefixEnd()));
+        var pages =
+                new RangeScan(
+                        source,
+                        new RangeScan.Request(
+                                table.storage().keyspace(),
+                                all,
+                                false,
+                                Integer.MAX_VALUE,
+                                1,
+                                PushdownMode.ON));
         for (boolean more = true; more; ) {
             long startMicros = database.unixMicros();
-            List<KvPage.Entry> page = pages.nextPage();
-            page.forEach(sample::add);
-            more = !page.isEmpty();
+            RangeScan.Result page = pages.next(() -> ScanProgram.NONE);
+            if (page instanceof RangeScan.Entries(List<KvPage.Entry> entries))
+                entries.forEach(sample::add);
+            more = page != null;
             endBatch(database, startMicros);
         }
         List<KvPage.Entry> rows = sample.rows();

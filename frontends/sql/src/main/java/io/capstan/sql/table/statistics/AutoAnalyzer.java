@@ -99,7 +99,10 @@ public final class AutoAnalyzer {
         if (dueAtMicros(rule, seen, unreported) <= database.unixMicros()) {
             Analysis analysis =
                     Analysis.of(
-                            table, page -> stored.scanCommitted(table, page), unreported, database);
+                            table,
+                            stored.committedRows(table.storage().keyspace()),
+                            unreported,
+                            database);
             CachedStatistics cached = cache.of(database.name(), table.oid());
             // A new table that is still empty will not stay so.
             if (analysis.statistics().rows() > 0 || seen.summaries().containsKey(table.oid()))

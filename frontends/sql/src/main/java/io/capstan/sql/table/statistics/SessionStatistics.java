@@ -6,8 +6,7 @@ import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.ScanSource;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StoredStatistics;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Statistics as one session counts, collects and sees them. What its transaction has changed or
@@ -56,10 +54,10 @@ public final class SessionStatistics {
                 uncommitted.containsKey(table.oid())
                         || unpublished.containsKey(table.oid())
                         || !StoredStatistics.hasRowsOf(database.cachedCatalog(), table);
-        Function<KvScan, KvPage> source =
+        ScanSource source =
                 hasOwnRows
-                        ? transaction.rows(table)::scan
-                        : page -> new StoredStatistics(database).scanCommitted(table, page);
+                        ? transaction.rows(table)
+                        : new StoredStatistics(database).committedRows(table.storage().keyspace());
         Analysis analysis = Analysis.of(table, source, cached.unreported(), database);
         if (hasOwnRows) {
             uncommitted.remove(table.oid());

@@ -2,12 +2,16 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ScanSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -80,12 +84,30 @@ public record StoredStatistics(Database database) {
         });
     }
 
-    /// One page of a table's committed rows. Each has a snapshot of its own, so that a slow reader
+    /// A table's committed rows. Each page or part has a snapshot of its own, so that a slow reader
     /// keeps no old versions alive.
-    public KvPage scanCommitted(TableDefinition table, KvScan page) {
-        return table.storage().keyspace().transactional()
-                ? database.computeSeparately(separate -> separate.scan(page))
-                : PartitionedScan.read(page, scan -> database.store().scan(scan, null));
+    public ScanSource committedRows(Keyspace keyspace) {
+        if (!keyspace.transactional())
+            return page -> PartitionedScan.read(page, scan -> database.store().scan(scan, null));
+        return new ScanSource() {
+            @Override
+            public KvPage scan(KvScan page) {
+                return database.computeSeparately(separate -> separate.scan(page));
+            }
+
+            @Override
+            public boolean scansAtShards() {
+                return database.computeSeparately(
+                        separate -> separate.scansAtShards(keyspace.name()));
+            }
+
+            @Override
+            public KvPendingPart startScan(RowsToRead.Part part) {
+                return () ->
+                        database.computeSeparately(
+                                separate -> separate.startScan(keyspace.name(), part).take());
+            }
+        };
     }
 
     /// Whether the catalog has the table with the same rows.
