@@ -9,14 +9,18 @@ package io.capstan.overload;
 /// burst or a pause shrinks, so these are only delayed.
 ///
 /// While it sheds, it refuses on arrival whatever would wait longer than [#TARGET_NANOS]. For
-/// example, a queue that serves 5,000 requests a second then holds 500.
+/// example, a queue that serves 5,000 requests a second then holds 150.
 ///
 /// Nichols and Jacobson, "Controlling Queue Delay" (2012).
 public final class QueueDelay {
     private static final long MILLI = 1_000_000;
 
-    /// The waiting time of accepted requests while others are refused.
-    public static final long TARGET_NANOS = 100 * MILLI;
+    /// What a refusal asks its client to wait.
+    public static final long RETRY_AFTER_NANOS = 100 * MILLI;
+
+    /// The waiting time of accepted requests while others are refused. A session's later writes to
+    /// their rows wait as long, only to be refused then.
+    private static final long TARGET_NANOS = 30 * MILLI;
 
     private static final long INTERVAL_NANOS = 100 * MILLI;
 

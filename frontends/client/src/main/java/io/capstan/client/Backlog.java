@@ -17,7 +17,7 @@ final class Backlog {
                     new Outcome.Refused(
                             ErrorCode.OVERLOADED,
                             "this session gets more requests than the cluster answers; submit fewer"),
-                    QueueDelay.TARGET_NANOS / 1_000_000);
+                    QueueDelay.RETRY_AFTER_NANOS / 1_000_000);
 
     private final QueueDelay delay = new QueueDelay();
 

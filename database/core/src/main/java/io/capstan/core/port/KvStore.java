@@ -94,6 +94,12 @@ public interface KvStore {
         return bytes;
     }
 
+    /// How far the store's background work is behind the writes: from 0, when it keeps up, to 1,
+    /// when writes are about to be STALLED. It is cheap to ask.
+    default double backlog() {
+        return 0;
+    }
+
     /// The approximate number of bytes that are written but not yet durable.
     long unflushedBytes();
 }

@@ -39,12 +39,16 @@ public final class LoadSigns {
         return bottleneck;
     }
 
+    double storeBacklog() {
+        return store.storeBacklog();
+    }
+
     void turnTook(long nanos) {
         turnNanos += nanos;
     }
 
     void requestsWait(long nowNanos) {
-        sawStall |= store.level() == Level.STALLED;
+        sawStall |= store.level() == Level.STALLED || storeBacklog() > 0;
         sawSlowSync |= log.oldestSyncAgeNanos(nowNanos) > SLOW_SYNC_NANOS;
     }
 

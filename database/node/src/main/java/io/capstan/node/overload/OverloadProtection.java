@@ -99,6 +99,7 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
     public void run(CurrentTime now) {
         nowNanos = now.monotonicNanos();
         followCatalog();
+        admission.setStoreBacklog(signs.storeBacklog());
         admission.run(nowNanos);
         while (!pausedSteps.isEmpty() && pausedSteps.element().dueNanos <= nowNanos)
             pausedSteps.remove().step.run();

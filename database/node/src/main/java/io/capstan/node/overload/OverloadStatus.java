@@ -44,7 +44,7 @@ public record OverloadStatus(
 
     /// What waiting requests most likely wait for.
     public enum Bottleneck {
-        STORE("its store, which waits for compactions"),
+        STORE("its store, which is behind with its writes or compactions"),
         DISK("the syncs of its log"),
         PROCESSOR("its processor"),
         REPLICAS("replicas on other nodes");

@@ -106,6 +106,11 @@ public final class StoreWriter {
         return store.unflushedBytes();
     }
 
+    /// See [KvStore#backlog].
+    public double storeBacklog() {
+        return store.backlog();
+    }
+
     /// Whether the next turn has something to apply or write.
     public boolean hasWork() {
         return pendingBatch == null && !backlog.isEmpty() && !postponed;

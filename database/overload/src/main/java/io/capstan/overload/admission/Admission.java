@@ -53,6 +53,7 @@ public final class Admission<T> {
     private final Queues<T> queues;
     private final TurnBudget budget = new TurnBudget();
     private final BackgroundPace pace = new BackgroundPace();
+    private final WritePace writes = new WritePace();
     private final RateLimiter limiter = new RateLimiter();
     private final PriorityQueue<Waiting<T>> delayed =
             new PriorityQueue<>(Comparator.comparingLong(Waiting::queuedNanos));
@@ -64,7 +65,7 @@ public final class Admission<T> {
         this.node = node;
         lanes = new Lanes<>(node);
         memory = new WaitingMemory<>(node);
-        queues = new Queues<>(node, budget, pace, memory);
+        queues = new Queues<>(node, budget, pace, writes, memory);
     }
 
     /// While it is off, it admits everything. `maxWaitNanos`: the greatest patience of a request.
@@ -82,6 +83,11 @@ public final class Admission<T> {
     /// Whether flooded tables give up throughput, so that other tables get quick answers.
     public void setMakesRoom(boolean wanted) {
         makesRoom = wanted;
+    }
+
+    /// From 0, when the node's store keeps up, to 1, when it is about to stop taking writes.
+    public void setStoreBacklog(double backlog) {
+        writes.setBacklog(backlog);
     }
 
     /// A client's request has arrived, whose answer is useful for `timeoutNanos`. A repetition of
@@ -154,6 +160,7 @@ public final class Admission<T> {
         if (workClass != WorkClass.ESSENTIAL) {
             if (budget.remaining() <= 0 || !lane.isOpenTo(workClass) || !pace.allows(lane, now))
                 return false;
+            if (!writes.allows(lane.written, request.operation(), now)) return false;
             lane.queueOf(workClass).delay.serves(0, 0, 0, now);
         }
         queues.start(lane, request, now);
@@ -167,7 +174,7 @@ public final class Admission<T> {
         boolean isTooLate = queue.delay.refuses(queue.requests.size(), patienceNanos, now);
         if (!isTooLate && !memory.isFull(lane)) return false;
         ShedReason reason = isTooLate ? ShedReason.WAITING_TIME : ShedReason.MEMORY;
-        node.shed(work, lane.kind, reason, QueueDelay.TARGET_NANOS);
+        node.shed(work, lane.kind, reason, QueueDelay.RETRY_AFTER_NANOS);
         return true;
     }
 

@@ -34,6 +34,7 @@ final class Lane<T> {
     final TableId table;
     final LaneKind kind;
     final ServiceWindow window;
+    final WritePace.Account written = new WritePace.Account();
     private final Queue<T> continuing = new Queue<>();
     private final Queue<T> fresh = new Queue<>();
     private int continuedInARow;

@@ -21,6 +21,7 @@ final class Queues<T> {
     private final Admission.Node<T> node;
     private final TurnBudget budget;
     private final BackgroundPace pace;
+    private final WritePace writes;
     private final WaitingMemory<T> memory;
     private final ArrayDeque<Lane<T>> backlogged = new ArrayDeque<>();
     private long lastRunNanos;
@@ -30,10 +31,12 @@ final class Queues<T> {
             Admission.Node<T> node,
             TurnBudget budget,
             BackgroundPace pace,
+            WritePace writes,
             WaitingMemory<T> memory) {
         this.node = node;
         this.budget = budget;
         this.pace = pace;
+        this.writes = writes;
         this.memory = memory;
     }
 
@@ -76,7 +79,8 @@ final class Queues<T> {
 
     private @Nullable Waiting<T> next(Lane<T> lane) {
         Waiting<T> next = lane.next();
-        return next != null && pace.allows(next, lastRunNanos) ? next : null;
+        if (next == null || !pace.allows(next, lastRunNanos)) return null;
+        return writes.allows(lane.written, next.request().operation(), lastRunNanos) ? next : null;
     }
 
     private boolean serve(Waiting<T> next, long now) {
@@ -104,6 +108,7 @@ final class Queues<T> {
     void start(Lane<T> lane, Request request, long now) {
         budget.admit();
         lane.countServed();
+        writes.started(lane.written, request.operation(), now);
         if (lane.kind == LaneKind.BACKGROUND) pace.started(now);
         if (lane.kind != LaneKind.RELAYED && RequestClasses.isMeasured(request.operation()))
             lane.window.started(request.id(), now);
@@ -139,6 +144,6 @@ final class Queues<T> {
 
     private void shed(Waiting<T> waiting, ShedReason reason) {
         memory.remove(waiting);
-        node.shed(waiting.work(), waiting.lane().kind, reason, QueueDelay.TARGET_NANOS);
+        node.shed(waiting.work(), waiting.lane().kind, reason, QueueDelay.RETRY_AFTER_NANOS);
     }
 }

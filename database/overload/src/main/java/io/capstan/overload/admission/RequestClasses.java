@@ -74,7 +74,18 @@ final class RequestClasses {
     }
 
     static long bytes(Operation operation) {
-        long bytes = OVERHEAD_BYTES;
+        return OVERHEAD_BYTES + writtenBytes(operation);
+    }
+
+    /// A commit never waits once its transaction has begun, so its locks wait in its place.
+    static boolean leadsToWrites(Operation operation) {
+        return operation instanceof TransactionQuery.Read read
+                ? read.lock().isPresent()
+                : operation instanceof Command || operation instanceof CommitRequest;
+    }
+
+    static long writtenBytes(Operation operation) {
+        long bytes = 0;
         if (operation instanceof CommitRequest commit) bytes += commit.bytes();
         if (operation instanceof Command command)
             for (Mutation write : command.writes()) bytes += ReadWriteSet.bytes(write);

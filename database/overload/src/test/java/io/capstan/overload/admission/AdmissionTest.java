@@ -152,6 +152,38 @@ class AdmissionTest {
         assertThat(node.admission.waiting()).isBetween(40, 50);
     }
 
+    /// A store that writes 8 MB a second and stops at a backlog of 16 MB is offered 30 MB a second.
+    @Test
+    void aStoreThatIsBehindSlowsTheWritesSmoothlyAndNeverStops() {
+        node.answersPerTurn = 10;
+        double unwritten = 0;
+        for (int millis = 0; millis < 8_000; millis += 100) {
+            int before = node.admitted.size();
+            for (int turn = 0; turn < 100; turn++) {
+                int admitted = node.admitted.size();
+                for (int i = 0; i < 3; i++) node.offer(put(10_000));
+                node.run(1, 0);
+                unwritten = Math.max(0, unwritten + (node.admitted.size() - admitted) * 1e4 - 8e3);
+                node.admission.setStoreBacklog(Math.min(1, unwritten / 16e6));
+            }
+            assertThat(unwritten).isLessThan(12e6);
+            if (millis > 3_000) assertThat(node.admitted.size() - before).isBetween(70, 90);
+        }
+    }
+
+    @Test
+    void aBacklogHoldsBackNeitherReadsNorATableThatWritesLittle() {
+        node.admission.setStoreBacklog(0.9);
+        node.offer(put(100_000));
+        Request read = node.offer(readAt(ReadTime.atLeast(HybridTime.ZERO)));
+        node.offer(put(1));
+        Request other = node.offer(CARTS, put(1), "", false);
+        assertThat(node.admitted.subList(1, node.admitted.size())).containsExactly(read, other);
+        node.admission.setStoreBacklog(0);
+        node.run(1, 0);
+        assertThat(node.admission.waiting()).isZero();
+    }
+
     @Test
     void aRateLimitAllowsABurstThenDelaysThenRefuses() {
         limit(new RateLimit("orders", "", 100));

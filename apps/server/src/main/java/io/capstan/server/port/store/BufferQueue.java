@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import java.util.concurrent.TimeUnit;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.KvStore.WriteResult;
 import io.capstan.server.port.PortFailure;
@@ -39,6 +40,10 @@ final class BufferQueue {
         return bytes;
     }
 
+    boolean isRefusedForSpace() {
+        return lastResult == WriteResult.FULL;
+    }
+
     /// The store's answer to the last attempt. Throws what the store has thrown.
     WriteResult lastResult() {
         return switch (failure) {
@@ -68,14 +73,23 @@ final class BufferQueue {
         writer.execute(this::writeAll);
     }
 
-    /// Waits until at most `maxBytes` are left, or the writing ends. With 0 it waits for the end.
-    synchronized void await(long maxBytes) {
+    /// Waits until at most `maxBytes` are left, the writing ends, or the time is over.
+    synchronized void awaitAtMost(long maxBytes, long nanos) {
+        long start = System.nanoTime();
         try {
-            while (isWriting && (bytes > maxBytes || maxBytes == 0)) wait();
+            for (long left = nanos;
+                    left > 0 && isWriting && bytes > maxBytes;
+                    left = nanos - (System.nanoTime() - start))
+                TimeUnit.NANOSECONDS.timedWait(this, left);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new PortFailure("the wait for the store was interrupted", e);
         }
+    }
+
+    /// Waits until the queue is empty, or the store has refused a buffer.
+    void awaitEnd() {
+        awaitAtMost(-1, Long.MAX_VALUE);
     }
 
     private void writeAll() {

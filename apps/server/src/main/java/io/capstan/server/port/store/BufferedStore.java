@@ -23,8 +23,10 @@ public final class BufferedStore implements KvStore {
     static final long MAX_BYTES = 2 << 20;
 
     /// While more than this waits in full buffers, a write waits for the oldest of them. It returns
-    /// STALLED instead if the store below does.
-    static final long MAX_QUEUED_BYTES = 8 << 20;
+    /// STALLED if that takes longer than [#MAX_WAIT_NANOS], or the store below is stalled.
+    static final long MAX_QUEUED_BYTES = 16 << 20;
+
+    private static final long MAX_WAIT_NANOS = 50_000_000;
 
     private final KvStore below;
     private final BufferQueue queue;
@@ -59,10 +61,9 @@ public final class BufferedStore implements KvStore {
 
     private WriteResult makeRoom() {
         if (queue.lastResult() != WriteResult.DONE) queue.start();
-        else if (queue.bytes() > MAX_QUEUED_BYTES) queue.await(MAX_QUEUED_BYTES);
-        WriteResult result = queue.lastResult();
-        boolean bridgesStall = result == WriteResult.STALLED && queue.bytes() <= MAX_QUEUED_BYTES;
-        return bridgesStall ? WriteResult.DONE : result;
+        else if (queue.bytes() > MAX_QUEUED_BYTES) queue.awaitAtMost(MAX_QUEUED_BYTES, MAX_WAIT_NANOS);
+        if (queue.lastResult() == WriteResult.FULL) return WriteResult.FULL;
+        return queue.bytes() > MAX_QUEUED_BYTES ? WriteResult.STALLED : WriteResult.DONE;
     }
 
     private void enqueue(Runnable afterWrite) {
@@ -83,7 +84,7 @@ public final class BufferedStore implements KvStore {
     /// Tries to empty the buffers, and waits for the result.
     public WriteResult writeBuffers() {
         startWriting();
-        queue.await(0);
+        queue.awaitEnd();
         return queue.lastResult();
     }
 
@@ -130,6 +131,17 @@ public final class BufferedStore implements KvStore {
     @Override
     public boolean requireVersion(int version) {
         return below.requireVersion(version);
+    }
+
+    /// It is normal that one buffer is written while the next one fills. A full disk is no backlog:
+    /// its writes must reach their shards, which say why they are refused.
+    @Override
+    public double backlog() {
+        if (queue.isRefusedForSpace()) return 0;
+        long unwritten = buffer.bytes() + queue.bytes();
+        return Math.max(
+                CompactionBacklog.share(unwritten, 2 * MAX_BYTES, MAX_QUEUED_BYTES),
+                below.backlog());
     }
 
     @Override

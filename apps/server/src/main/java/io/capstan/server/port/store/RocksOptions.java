@@ -23,6 +23,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 /// RocksDB delays writes before it stops them. Our writes never wait, so RocksDB refuses each write
 /// that it would delay. To get refusals only at real stops, each limit for delays equals the limit
 /// for stops, and there are too few memory tables for the third rule (it needs four).
+/// Admission slows writes down before that, by the [CompactionBacklog].
 final class RocksOptions implements AutoCloseable {
     static final long MEMORY_TABLE_BYTES = 32L << 20;
     static final int MEMORY_TABLES = 4;
@@ -30,10 +31,10 @@ final class RocksOptions implements AutoCloseable {
     /// Twice RocksDB's default. Hashed keys make every flushed file overlap the whole next level,
     /// so each compaction rewrites all of it. The price is more files to search for a row that is
     /// not cached.
-    private static final int LEVEL_0_FILES_PER_COMPACTION = 8;
+    static final int LEVEL_0_FILES_PER_COMPACTION = 8;
 
-    private static final int LEVEL_0_FILES = 36;
-    private static final long COMPACTION_DEBT_BYTES = 256L << 30;
+    static final int LEVEL_0_FILES = 36;
+    static final long COMPACTION_DEBT_BYTES = 256L << 30;
 
     /// RocksDB compacts a file if a window of so many entries contains so many deletions. Otherwise
     /// rows that were deleted from an idle key range would never free their space.
@@ -112,10 +113,15 @@ final class RocksOptions implements AutoCloseable {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setMaxOpenFiles(OPEN_FILES)
-                .setMaxBackgroundJobs(2)
+                .setMaxBackgroundJobs(backgroundJobs())
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0);
+    }
+
+    /// A quarter of them flush, at least one; the others compact.
+    private static int backgroundJobs() {
+        return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 2, 8);
     }
 
     /// Partitions index and filter. In one piece each is about a megabyte, and the cache holds only

@@ -71,6 +71,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final WriteOptions writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final CompletionListener completions;
     private final DeletedRangeCompactor compactor;
+    private final CompactionBacklog backlog;
     private final RocksView latest;
     private final Set<Resource> open = ConcurrentHashMap.newKeySet();
 
@@ -106,6 +107,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
             throw new PortFailure("cannot open the store in " + folder + ": " + errorText(e), e);
         }
         compactor = new DeletedRangeCompactor(db);
+        backlog = new CompactionBacklog(db);
         latest = new RocksView(db, null, options.knowsStems(), open);
     }
 
@@ -127,6 +129,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
                             + " node");
         // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
         db.setPerfLevel(PerfLevel.DISABLE);
+        backlog.measureSoon();
         if (isStalled && isStopped()) return WriteResult.STALLED;
         byte[] sorted = RocksBatchFormat.encode(batch, BatchSorter.of(batch));
         try (WriteBatch changes = new WriteBatch(sorted)) {
@@ -274,6 +277,11 @@ public final class RocksStore implements KvStore, AutoCloseable {
     }
 
     @Override
+    public double backlog() {
+        return backlog.share();
+    }
+
+    @Override
     public long unflushedBytes() {
         return writtenBytes.get() - flushedBytes.get();
     }
@@ -295,6 +303,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
         closing.countDown();
         flusher.close();
         compactor.close();
+        backlog.close();
         List.copyOf(open).forEach(Resource::close);
         writes.close();
         requirement.close();

@@ -141,10 +141,12 @@ class BufferedStoreTest {
         for (long bytes = 0; bytes < BufferedStore.MAX_QUEUED_BYTES; bytes += large.length())
             assertThat(put(large)).isEqualTo(KvStore.WriteResult.DONE);
         assertThat(put(KEY)).isEqualTo(KvStore.WriteResult.STALLED);
+        assertThat(store.backlog()).isOne();
 
         nextResult = () -> KvStore.WriteResult.DONE;
         assertThat(put(KEY)).isEqualTo(KvStore.WriteResult.DONE);
         assertThat(rocks.latest().get(KEY)).contains(large);
+        assertThat(store.backlog()).isZero();
     }
 
     @Test
