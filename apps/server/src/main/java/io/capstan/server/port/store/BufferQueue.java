@@ -106,7 +106,7 @@ final class BufferQueue {
 
     private WriteResult write(Entry entry) {
         WriteResult result =
-                entry.buffer.changes().isEmpty()
+                entry.buffer.isEmpty()
                         ? WriteResult.DONE
                         : store.write(entry.buffer.changes());
         if (result == WriteResult.DONE) entry.afterWrite.run();

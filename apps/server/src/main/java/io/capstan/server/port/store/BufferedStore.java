@@ -77,7 +77,7 @@ public final class BufferedStore implements KvStore {
     /// the store below is broken.
     public void startWriting() {
         queue.lastResult();
-        if (buffer.changes().isEmpty()) queue.start();
+        if (buffer.isEmpty()) queue.start();
         else enqueue(() -> {});
     }
 
@@ -121,9 +121,10 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public long estimatedBytes(Bytes from, Bytes until) {
-        long estimate = 0;
+        long estimate = below.estimatedBytes(from, until);
+        // Where the buffers make little difference, they are not worth sorting.
+        if (estimate >= 4 * bufferedBytes()) return estimate;
         for (SortedChanges run : runs()) estimate += run.bytes(from, until);
-        estimate += below.estimatedBytes(from, until);
         if (estimate >= RocksStore.MAX_COUNTED_BYTES) return estimate;
         return KvStore.countBytes(latest, from, until, RocksStore.MAX_COUNTED_BYTES);
     }
@@ -138,15 +139,18 @@ public final class BufferedStore implements KvStore {
     @Override
     public double backlog() {
         if (queue.isRefusedForSpace()) return 0;
-        long unwritten = buffer.bytes() + queue.bytes();
         return Math.max(
-                CompactionBacklog.share(unwritten, 2 * MAX_BYTES, MAX_QUEUED_BYTES),
+                CompactionBacklog.share(bufferedBytes(), 2 * MAX_BYTES, MAX_QUEUED_BYTES),
                 below.backlog());
     }
 
     @Override
     public long unflushedBytes() {
-        return buffer.bytes() + queue.bytes() + below.unflushedBytes();
+        return bufferedBytes() + below.unflushedBytes();
+    }
+
+    private long bufferedBytes() {
+        return buffer.bytes() + queue.bytes();
     }
 
     private final class LatestView implements View {

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over stored rows as if some changes had been written to them.
+/// Iterates over stored rows as if some changes had been written to them. It hands out copies
+/// of changes, so that its caller keeps no chunk of [PackedChanges] in memory.
 final class OverlayCursor implements KvStore.Cursor {
     /// The changes of one run that the cursor has yet to pass.
     private static final class Remainder {
@@ -79,7 +80,7 @@ final class OverlayCursor implements KvStore.Cursor {
                 changedValue = null;
                 return hasStored;
             }
-            key = change.key();
+            key = change.key().compact();
             changedValue = change.run.valueAt(change.next);
             passChanges();
             if (changedValue != null) return true;
@@ -114,7 +115,7 @@ final class OverlayCursor implements KvStore.Cursor {
 
     @Override
     public Bytes value() {
-        return changedValue != null ? changedValue : stored.value();
+        return changedValue != null ? changedValue.compact() : stored.value();
     }
 
     @Override

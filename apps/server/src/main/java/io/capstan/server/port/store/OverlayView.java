@@ -15,7 +15,7 @@ record OverlayView(List<SortedChanges> runs, KvStore.View stored, Runnable relea
     public Optional<Bytes> get(Bytes key) {
         for (SortedChanges run : runs) {
             int index = run.indexOf(key);
-            if (index >= 0) return Optional.ofNullable(run.valueAt(index));
+            if (index >= 0) return Optional.ofNullable(run.valueAt(index)).map(Bytes::compact);
         }
         return stored.get(key);
     }

@@ -13,20 +13,24 @@ import java.util.List;
 ///
 /// Only the host's loop appends and reads. Another thread gets [#changes] after the last append.
 final class WriteBuffer {
-    private final KvBatch changes = new KvBatch();
+    private final PackedChanges changes = new PackedChanges();
 
     /// The oldest first; each is more than twice as large as the next.
     private final List<SortedChanges> runs = new ArrayList<>();
 
-    private int changesInRuns;
+    private PackedChanges.Position endOfRuns = PackedChanges.Position.FIRST;
 
     /// The batch must not delete a range.
     void append(KvBatch batch) {
-        changes.addAll(batch);
+        changes.append(batch);
     }
 
     KvBatch changes() {
-        return changes;
+        return changes.unpack(PackedChanges.Position.FIRST);
+    }
+
+    boolean isEmpty() {
+        return changes.end().equals(PackedChanges.Position.FIRST);
     }
 
     long bytes() {
@@ -35,14 +39,13 @@ final class WriteBuffer {
 
     /// Adds its runs to `newestFirst`.
     void addRunsTo(List<SortedChanges> newestFirst) {
-        if (changesInRuns < changes.changes().size()) sortNewChanges();
+        if (!endOfRuns.equals(changes.end())) sortNewChanges();
         for (int index = runs.size() - 1; index >= 0; index--) newestFirst.add(runs.get(index));
     }
 
     private void sortNewChanges() {
-        List<KvBatch.Change> all = changes.changes();
-        SortedChanges run = SortedChanges.of(all.subList(changesInRuns, all.size()));
-        changesInRuns = all.size();
+        SortedChanges run = SortedChanges.of(changes.unpack(endOfRuns).changes());
+        endOfRuns = changes.end();
         while (!runs.isEmpty() && runs.getLast().size() <= 2 * run.size())
             run = run.over(runs.removeLast());
         runs.add(run);
