@@ -9,7 +9,8 @@ public enum LaneKind {
     /// Writes, and all requests of transactions.
     WRITES,
     BACKGROUND,
-    /// Requests that another node has admitted. They wait only for room in a turn, and for the store.
+    /// Requests that another node has admitted. They wait only for room in a turn, and for the
+    /// store.
     RELAYED;
 
     public String label() {

@@ -5,9 +5,9 @@ import io.capstan.core.request.Operation;
 /// Slows the writes of a node's lanes while its store is behind, so that the store never has to
 /// stop. Lanes that write little do not notice it.
 ///
-/// The *peak* is the most that one lane has lately written in a second. Each lane may write
-/// `2 * peak * (1 - backlog)²`. For example, a lane has written 16 MB in one second, and the store
-/// keeps up with 8. The backlog then grows to 0.5, and stays there.
+/// The *peak* is the most that one lane has lately written in a second. Each lane may write `2 *
+/// peak * (1 - backlog)²`. For example, a lane has written 16 MB in one second, and the store keeps
+/// up with 8. The backlog then grows to 0.5, and stays there.
 ///
 /// The limit follows the backlog directly. One that kept falling until the backlog fell would
 /// swing, because a compaction shows its progress only at its end.

@@ -9,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongConsumer;
 
@@ -43,6 +45,12 @@ final class SyncThread implements AutoCloseable {
     private boolean folderFailed;
     private final Thread thread;
 
+    /// Closing a deleted segment frees its blocks, which can take 100 ms. The log deletes several
+    /// at once, and no write would be acknowledged meanwhile.
+    private final ExecutorService closer =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("capstan-close").daemon().factory());
+
     SyncThread(Path folder, CompletionListener completions, LongConsumer tookNanos) {
         this.folder = folder;
         this.completions = completions;
@@ -75,6 +83,7 @@ final class SyncThread implements AutoCloseable {
         jobs.add(new Stop());
         try {
             thread.join();
+            closer.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -115,7 +124,8 @@ final class SyncThread implements AutoCloseable {
                 case Close close -> {
                     commit(together);
                     together.clear();
-                    closeQuietly(close.file);
+                    if (close.file.isSegment) closer.execute(() -> closeQuietly(close.file));
+                    else closeQuietly(close.file);
                 }
                 case Await await -> {
                     commit(together);

@@ -1,12 +1,12 @@
 package io.capstan.server.port.store;
 
-import java.util.concurrent.TimeUnit;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.KvStore.WriteResult;
 import io.capstan.server.port.PortFailure;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Full buffers, which another thread writes to a store in their order. It stops at one that the
@@ -106,9 +106,7 @@ final class BufferQueue {
 
     private WriteResult write(Entry entry) {
         WriteResult result =
-                entry.buffer.isEmpty()
-                        ? WriteResult.DONE
-                        : store.write(entry.buffer.changes());
+                entry.buffer.isEmpty() ? WriteResult.DONE : store.write(entry.buffer.changes());
         if (result == WriteResult.DONE) entry.afterWrite.run();
         return result;
     }

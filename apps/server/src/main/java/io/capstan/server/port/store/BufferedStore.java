@@ -61,7 +61,8 @@ public final class BufferedStore implements KvStore {
 
     private WriteResult makeRoom() {
         if (queue.lastResult() != WriteResult.DONE) queue.start();
-        else if (queue.bytes() > MAX_QUEUED_BYTES) queue.awaitAtMost(MAX_QUEUED_BYTES, MAX_WAIT_NANOS);
+        else if (queue.bytes() > MAX_QUEUED_BYTES)
+            queue.awaitAtMost(MAX_QUEUED_BYTES, MAX_WAIT_NANOS);
         if (queue.lastResult() == WriteResult.FULL) return WriteResult.FULL;
         return queue.bytes() > MAX_QUEUED_BYTES ? WriteResult.STALLED : WriteResult.DONE;
     }

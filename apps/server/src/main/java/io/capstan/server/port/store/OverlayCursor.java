@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over stored rows as if some changes had been written to them. It hands out copies
-/// of changes, so that its caller keeps no chunk of [PackedChanges] in memory.
+/// Iterates over stored rows as if some changes had been written to them. It hands out copies of
+/// changes, so that its caller keeps no chunk of [PackedChanges] in memory.
 final class OverlayCursor implements KvStore.Cursor {
     /// The changes of one run that the cursor has yet to pass.
     private static final class Remainder {

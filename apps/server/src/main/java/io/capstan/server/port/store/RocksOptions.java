@@ -22,8 +22,8 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 ///
 /// RocksDB delays writes before it stops them. Our writes never wait, so RocksDB refuses each write
 /// that it would delay. To get refusals only at real stops, each limit for delays equals the limit
-/// for stops, and there are too few memory tables for the third rule (it needs four).
-/// Admission slows writes down before that, by the [CompactionBacklog].
+/// for stops, and there are too few memory tables for the third rule (it needs four). Admission
+/// slows writes down before that, by the [CompactionBacklog].
 final class RocksOptions implements AutoCloseable {
     static final long MEMORY_TABLE_BYTES = 32L << 20;
     static final int MEMORY_TABLES = 4;
