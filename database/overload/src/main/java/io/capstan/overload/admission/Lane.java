@@ -46,6 +46,7 @@ final class Lane<T> {
     private int offered;
     private int served;
     private double bestPerNano;
+    private boolean wasShedding;
     private boolean isFlooded;
     private long floodedSinceNanos;
 
@@ -108,8 +109,11 @@ final class Lane<T> {
         if (elapsed < SECOND) return;
         // The best second is forgotten within minutes, since the kind of requests may change.
         bestPerNano = Math.max((double) served / elapsed, bestPerNano * (isFlooded ? 1 : 0.99));
+        // A flood first fills all buffers, which counts as served. The next seconds correct this.
+        if (isShedding(now) && !wasShedding) bestPerNano /= 2;
         if (!isFlooded) floodedSinceNanos = now;
-        isFlooded = isShedding(now) && offered > 1.25 * bestPerNano * elapsed;
+        isFlooded = wasShedding && isShedding(now) && offered > 1.25 * bestPerNano * elapsed;
+        wasShedding = isShedding(now);
         offered = 0;
         served = 0;
         secondStartNanos = now;
@@ -119,8 +123,8 @@ final class Lane<T> {
         served++;
     }
 
-    /// Whether it sheds, and clearly gets more than it has ever served. Making room for others is
-    /// then not the reason why it sheds.
+    /// Whether it sheds, and clearly gets more than it can serve. Making room for others is then
+    /// not the reason why it sheds.
     boolean isFlooded(long now) {
         return isFlooded
                 && isShedding(now)

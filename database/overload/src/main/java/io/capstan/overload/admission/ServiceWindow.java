@@ -121,6 +121,7 @@ final class ServiceWindow {
         baseNanos = Math.min(baseNanos, meanNanos);
         slowIntervals = meanNanos > allowedNanos() ? slowIntervals + 1 : 0;
         if (limit != UNLIMITED) adjust((double) samples / elapsed, keptPerNano, now);
+        else if (keptPerNano > 0) begin(sumNanos / elapsed, now);
         else if (slowIntervals >= 2 && sumNanos / elapsed >= MIN_LOAD)
             begin(samples * allowedNanos() / elapsed, now);
         // A few slow requests do not queue behind each other: this is what they take now.

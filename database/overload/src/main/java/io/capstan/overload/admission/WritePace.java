@@ -72,6 +72,8 @@ final class WritePace {
 
     private double peakAt(long now) {
         long seconds = Math.max(0, now - peakNanos) / SECOND;
-        return Math.max(MIN_PEAK, seconds == 0 ? peak : peak * StrictMath.pow(PEAK_DECAY, seconds));
+        return Math.max(
+                MIN_PEAK,
+                seconds == 0 ? peak : peak * StrictMath.pow(PEAK_DECAY, (double) seconds));
     }
 }

@@ -56,6 +56,15 @@ class AdmissionTest {
     }
 
     @Test
+    void aTableCountsAsFloodedAlthoughItHasServedAsMuchInABurst() {
+        node.answersPerTurn = 3;
+        node.run(2_000, 3);
+        node.answersPerTurn = 1;
+        node.run(4_500, 3);
+        assertThat(node.admission.floodedTables(node.nowMillis * MILLI)).containsExactly(ORDERS);
+    }
+
+    @Test
     void sheddingEndsWithTheFlood() {
         flood();
         node.answersPerTurn = 4;

@@ -1,6 +1,7 @@
 package io.capstan.server.port.store;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.rocksdb.RocksDB;
@@ -19,7 +20,7 @@ final class CompactionBacklog implements AutoCloseable {
             new ScheduledThreadPoolExecutor(
                     1,
                     Thread.ofPlatform().name("capstan-backlog").daemon().factory(),
-                    new ScheduledThreadPoolExecutor.DiscardPolicy());
+                    new ThreadPoolExecutor.DiscardPolicy());
     private volatile double share;
 
     CompactionBacklog(RocksDB db) {

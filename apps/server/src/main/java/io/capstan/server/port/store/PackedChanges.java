@@ -10,6 +10,7 @@ import java.util.List;
 /// changes that wait for the store made up most of the garbage collector's pauses.
 ///
 /// A change is the lengths of its key and value, and then their bytes.
+@SuppressWarnings("ByteBufferBackingArray") // it allocates its chunks itself
 final class PackedChanges {
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int DELETED = -1;
