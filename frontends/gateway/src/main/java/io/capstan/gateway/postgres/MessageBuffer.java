@@ -10,6 +10,7 @@ import java.util.Arrays;
 /// Collects outgoing messages, so that the answers to a pipeline leave in one write.
 ///
 /// A message that is begun but not ended, because one of its values failed to encode, is dropped.
+@SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated here and never sliced.
 final class MessageBuffer {
     /// Once this much has been collected it is sent. In the pool, that waits for a slow client.
     static final int FLUSH_BYTES = 32 << 10;
@@ -48,7 +49,9 @@ final class MessageBuffer {
     }
 
     MessageBuffer bytes(Bytes value) {
-        withRoom(value.length()).put(value.asBuffer());
+        int at = withRoom(value.length()).position();
+        value.copyTo(buffer.array(), at);
+        buffer.position(at + value.length());
         return this;
     }
 
@@ -66,7 +69,6 @@ final class MessageBuffer {
         if (completeBytes >= FLUSH_BYTES) flush();
     }
 
-    @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated here and never sliced.
     void flush() {
         if (completeBytes == 0) return;
         boolean isKept = buffer.capacity() <= MAX_KEPT_BYTES;

@@ -1,5 +1,6 @@
 package io.capstan.gateway.postgres;
 
+import org.jspecify.annotations.Nullable;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -14,7 +15,10 @@ final class Portals {
     /// The most parameter bytes that a named portal may bring the total to; beyond it, 54000.
     static final int MAX_TOTAL_BYTES = 32 << 20;
 
-    private final Map<String, OpenPortal> open = new LinkedHashMap<>();
+    private final Map<String, OpenPortal> named = new LinkedHashMap<>();
+
+    /// Nearly all statements use this one, and so need no map.
+    private @Nullable OpenPortal unnamed;
 
     /// Makes sure that a portal of this name and size can be added.
     void makeRoom(String name, int sizeBytes) {
@@ -23,8 +27,9 @@ final class Portals {
             return;
         }
         if (contains(name)) throw duplicate(name);
-        long totalBytes = sizeBytes + open.values().stream().mapToLong(OpenPortal::sizeBytes).sum();
-        if (open.size() >= MAX_PORTALS || totalBytes > MAX_TOTAL_BYTES)
+        long totalBytes = sizeBytes + named.values().stream().mapToLong(OpenPortal::sizeBytes).sum();
+        if (unnamed != null) totalBytes += unnamed.sizeBytes();
+        if (named.size() + (unnamed == null ? 0 : 1) >= MAX_PORTALS || totalBytes > MAX_TOTAL_BYTES)
             throw new SqlException(
                             SqlState.PROGRAM_LIMIT_EXCEEDED,
                             "a transaction holds at most "
@@ -36,15 +41,20 @@ final class Portals {
     }
 
     void add(String name, OpenPortal portal) {
-        open.put(name, portal);
+        if (name.isEmpty()) unnamed = portal;
+        else named.put(name, portal);
     }
 
     boolean contains(String name) {
-        return open.containsKey(name);
+        return find(name) != null;
+    }
+
+    private @Nullable OpenPortal find(String name) {
+        return name.isEmpty() ? unnamed : named.get(name);
     }
 
     OpenPortal get(String name) {
-        OpenPortal portal = open.get(name);
+        OpenPortal portal = find(name);
         if (portal == null) throw undefined(name);
         return portal;
     }
@@ -60,7 +70,8 @@ final class Portals {
     }
 
     void close(String name) {
-        OpenPortal portal = open.remove(name);
+        OpenPortal portal = name.isEmpty() ? unnamed : named.remove(name);
+        if (name.isEmpty()) unnamed = null;
         if (portal != null) portal.close();
     }
 
@@ -73,12 +84,14 @@ final class Portals {
 
     /// Whether any of them can be closed on the event loop.
     boolean closeAtOnce() {
-        for (OpenPortal portal : open.values()) if (!portal.closesAtOnce()) return false;
-        return true;
+        return (unnamed == null || unnamed.closesAtOnce())
+                && (named.isEmpty() || named.values().stream().allMatch(OpenPortal::closesAtOnce));
     }
 
     void closeAll() {
-        open.values().forEach(OpenPortal::close);
-        open.clear();
+        close("");
+        if (named.isEmpty()) return;
+        named.values().forEach(OpenPortal::close);
+        named.clear();
     }
 }
