@@ -1,11 +1,11 @@
 package io.capstan.gateway.postgres;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The open portals of a connection. They outlive a Sync, but not their transaction.
 final class Portals {
@@ -27,7 +27,8 @@ final class Portals {
             return;
         }
         if (contains(name)) throw duplicate(name);
-        long totalBytes = sizeBytes + named.values().stream().mapToLong(OpenPortal::sizeBytes).sum();
+        long totalBytes =
+                sizeBytes + named.values().stream().mapToLong(OpenPortal::sizeBytes).sum();
         if (unnamed != null) totalBytes += unnamed.sizeBytes();
         if (named.size() + (unnamed == null ? 0 : 1) >= MAX_PORTALS || totalBytes > MAX_TOTAL_BYTES)
             throw new SqlException(

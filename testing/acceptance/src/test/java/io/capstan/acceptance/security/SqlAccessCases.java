@@ -140,7 +140,7 @@ abstract class SqlAccessCases {
                 "update hidden set note = '' where id + 0 = ?"
             })
     void aPreparedStatementFailsAfterItsGrantIsRevoked(String sql) throws SQLException {
-        run(admin, "grant select, update on hidden to shop");
+        run(admin, "grant all on hidden to shop");
         try (var statement = app.prepareStatement(sql)) {
             statement.setInt(1, 1);
             try {
