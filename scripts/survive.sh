@@ -70,7 +70,7 @@ survives() { # DISK
     "$capstan" kv import "$work/first" --server "$server" || return 1
     echo "first import of $((rows / 2)) rows took $((SECONDS - begun)) s"
     : >"$work/acked"
-    "$capstan" kv import "$work/second" --acked "$work/acked" --server "$server" >"$work/import.out" 2>&1 &
+    "$capstan" kv import "$work/second" --in-flight 256 --acked "$work/acked" --server "$server" >"$work/import.out" 2>&1 &
     import=$!
     await_acked "$enough" || return 1
     kill -9 "$demo"

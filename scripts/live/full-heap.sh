@@ -14,7 +14,7 @@ fill_heap() { # TABLE ROWS VALUE-BYTES
     }' >"$work/$1"
     : >"$work/n1.log"
     on 1 table create "$1" --replicas 1 >/dev/null
-    "$capstan" kv import "$work/$1" --format tab --table "$1" --acked "$work/$1.acked" --server "$servers" >/dev/null 2>&1 &
+    "$capstan" kv import "$work/$1" --format tab --table "$1" --in-flight 256 --acked "$work/$1.acked" --server "$servers" >/dev/null 2>&1 &
     local importer=$! begun=$SECONDS
     background+=" $importer"
     while kill -0 "${pid[1]}" 2>/dev/null; do

@@ -69,7 +69,8 @@ public final class Requests {
                     new Command.ConditionalWrite(
                             tag, operation.conditions(), operation.mutations());
             case Command.EvaluatedWrite effects ->
-                    new Command.EvaluatedWrite(tag, effects.mutations());
+                    new Command.EvaluatedWrite(
+                            expiringBy(effects.tag().expiry(), tag), effects.mutations());
             case Command.Merge merge -> new Command.Merge(tag, merge.mutations(), merge.rows());
             case TransactionCommand.Abort abort ->
                     new TransactionCommand.Abort(tag, abort.attempt(), abort.reason());
@@ -78,6 +79,13 @@ public final class Requests {
             case CommitRequest unused -> ask;
             case TransactionCommand unused -> ask;
         };
+    }
+
+    /// The maker of a block may have given it an earlier expiry than its deadline does.
+    private static RequestTag expiringBy(HybridTime latest, RequestTag tag) {
+        if (latest.equals(HybridTime.ZERO) || latest.isAfter(tag.expiry())) return tag;
+        return new RequestTag(
+                tag.id(), tag.lowestAwaited(), tag.startTime(), tag.startTimeConfirmed(), latest);
     }
 
     /// The size of all keys and values in it, in bytes.

@@ -18,6 +18,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
 import io.capstan.sqlsim.program.EventLog;
+import io.capstan.sqlsim.program.IndexBuilds;
 import io.capstan.sqlsim.program.ListAppend;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Migrations;
@@ -74,6 +75,7 @@ final class SqlLoad implements ClientLoad {
                             new ParentsAndChildren(),
                             new EventLog(),
                             new Seats(),
+                            new IndexBuilds(),
                             new SequenceValues()));
     private final Optional<Tenants> tenants;
     private final Restores restores;

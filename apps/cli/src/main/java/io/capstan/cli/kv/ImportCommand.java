@@ -19,10 +19,12 @@ import io.capstan.transfer.read.MalformedRow;
 import io.capstan.transfer.read.RowReader;
 import io.capstan.transfer.read.RowSource;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -82,8 +84,8 @@ final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--in-flight",
             paramLabel = "N",
-            description = "Send so many rows at once (default: ${DEFAULT-VALUE}).")
-    private int inFlight = ClientOptions.WINDOW;
+            description = "Send each row alone, so many at once (default: send blocks of rows).")
+    private @Nullable Integer inFlight;
 
     @Option(
             names = "--rate",
@@ -100,7 +102,7 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (inFlight < 1 || inFlight > ClientOptions.WINDOW)
+        if (inFlight != null && (inFlight < 1 || inFlight > ClientOptions.WINDOW))
             throw usage("--in-flight takes 1 to " + ClientOptions.WINDOW + ", not " + inFlight);
         if (rate != null && (rate < 1 || rate > OpenLoopSchedule.MAX_RATE))
             throw usage(
@@ -131,7 +133,13 @@ final class ImportCommand implements Callable<Integer> {
                 return report(ImportCounts.NOTHING, json(ImportCounts.NOTHING), false);
             Optional<OpenLoopSchedule> pace = Optional.ofNullable(rate).map(OpenLoopSchedule::new);
             return store(
-                    new RowImporter(client, table, list, inFlight, pace, latencies::add),
+                    new RowImporter(
+                            client,
+                            table,
+                            list,
+                            inFlight == null ? OptionalInt.empty() : OptionalInt.of(inFlight),
+                            pace,
+                            latencies::add),
                     source,
                     list);
         } catch (IOException e) {
@@ -150,7 +158,7 @@ final class ImportCommand implements Callable<Integer> {
                                 ProgressLine.prefix(source.partRead()),
                                 checked.get());
         try (ProgressLine _ = new ProgressLine(progress, terminal.err())) {
-            RowReader rows = rows(source);
+            RowReader rows = rows(source, source.in());
             while (rows.next().isPresent()) checked.incrementAndGet();
         } catch (MalformedRow bad) {
             failed(bad.in(file) + ". Nothing was stored");
@@ -160,8 +168,8 @@ final class ImportCommand implements Callable<Integer> {
         return true;
     }
 
-    private RowReader rows(RowSource source) throws IOException {
-        return new RowReader(source.in(), file, input.settings(), source.isFile());
+    private RowReader rows(RowSource source, InputStream in) throws IOException {
+        return new RowReader(in, file, input.settings(), source.isFile());
     }
 
     private int store(RowImporter rows, RowSource source, AckedKeys list) throws IOException {
@@ -169,7 +177,10 @@ final class ImportCommand implements Callable<Integer> {
         long begun = System.nanoTime();
         try (ProgressLine _ =
                 new ProgressLine(() -> progress(rows, source, begun), terminal.err())) {
-            rows.run(rows(source));
+            rows.run(
+                    rows(
+                            source,
+                            source.isFile() ? source.in() : rows.sendingBeforeReads(source.in())));
         } catch (MalformedRow bad) {
             failed(
                     bad.in(file)

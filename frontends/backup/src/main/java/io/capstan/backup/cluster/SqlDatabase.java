@@ -8,6 +8,7 @@ import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
@@ -31,19 +32,34 @@ import org.jspecify.annotations.Nullable;
 /// A SQL database that a restore has closed. It runs the steps of [CatalogRestore].
 ///
 /// Invariant: each of its transactions commits only while the database has this restore's mark. So
-/// of two restores the later one wins, however long the other was delayed.
+/// of two restores the later one wins, however long the other was delayed. A [WriteLease] does the
+/// same for its blocks.
 public final class SqlDatabase {
     /// Not serializable, because sequences and advisory locks may still change the scanned rows.
     private static final TransactionOptions STEP =
             TransactionOptions.DEFAULT.withIsolation(Isolation.READ_COMMITTED);
 
+    /// Fewer rows are written in a transaction, so that a small restore needs no lease.
+    private static final int MIN_BLOCK_ROWS = 256;
+
     private final CapstanClient client;
     private final Table main;
+    private final WriteLease lease;
     private Bytes mark = Bytes.EMPTY;
 
     public SqlDatabase(CapstanClient client, String name) {
         this.client = client;
         this.main = client.table(name);
+        lease =
+                new WriteLease(
+                        client,
+                        main,
+                        work ->
+                                client.transact(tx -> {
+                                    requireMark(
+                                            tx.get(main, StoredCatalog.RESTORE_MARK).orElse(null));
+                                    return work.apply(tx);
+                                }));
     }
 
     public StoredCatalog read() {
@@ -70,6 +86,8 @@ public final class SqlDatabase {
     /// First drops the tables that a cleaner may be about to drop. If the restore needs one, it
     /// creates it again, and the cleaner's request for the old id is refused.
     public void beginOverwriting() {
+        lease.awaitEarlier(
+                tables().stream().filter(table -> table.policy().has(Trait.TRANSACTIONS)).toList());
         StoredCatalog present = read();
         for (TableEntry table : tables())
             if (present.garbage().containsValue(table.name())
@@ -101,6 +119,7 @@ public final class SqlDatabase {
 
     /// Writes rows of one of the database's `raft` tables.
     CompletionStage<?> write(Table table, List<Mutation> rows) {
+        if (rows.size() >= MIN_BLOCK_ROWS) return table.command(lease.block(rows));
         return client.transactAsync(
                 TransactionOptions.DEFAULT,
                 tx ->

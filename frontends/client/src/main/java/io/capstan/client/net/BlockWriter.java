@@ -7,7 +7,6 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,7 +43,7 @@ public final class BlockWriter {
     private static final int BLOCK_BYTES = 512 << 10;
 
     /// With so many blocks or bytes in flight, the writer waits for the oldest.
-    private static final int MAX_BLOCKS_IN_FLIGHT = 16;
+    private static final int MAX_BLOCKS_IN_FLIGHT = 64;
 
     private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
 
@@ -59,9 +58,6 @@ public final class BlockWriter {
 
     private static final Duration LISTING_INTERVAL = Duration.ofSeconds(2);
     private static final long CHECK_MILLIS = 50;
-
-    private static final ReadOptions LISTING =
-            ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
 
     private record RoutedRow(Bytes routingKey, Mutation write) {}
 
@@ -132,23 +128,28 @@ public final class BlockWriter {
         while (!inFlight.isEmpty()) awaitOldest();
     }
 
-    /// Only the first listing is necessary: nodes divide blocks only at bounds that are newer than
-    /// the table.
+    /// Any node's catalog will do once it has the table: nodes divide blocks at later bounds.
     private void listShards() {
         sendOpen();
-
-        try {
-            List<ShardDescriptor> shards = client.catalog(LISTING).shards();
-            open.tailMap(Bytes.EMPTY, false).clear();
-            for (ShardDescriptor shard : shards)
-                if (shard.table().equals(table.id()))
-                    open.put(shard.range().from(), new OpenBlock());
-        } catch (CapstanException unavailable) {
-            if (!wasListed) throw unavailable;
-        }
+        List<Bytes> starts = shardStarts(ReadOptions.at(Consistency.EVENTUAL));
+        if (starts.isEmpty() && !wasListed) starts = shardStarts(ReadOptions.DEFAULT);
+        if (!starts.isEmpty()) open.tailMap(Bytes.EMPTY, false).clear();
+        starts.forEach(start -> open.put(start, new OpenBlock()));
         wasListed = true;
         needsListing = false;
         nextListingNanos = client.runtime().monotonicNanos() + LISTING_INTERVAL.toNanos();
+    }
+
+    private List<Bytes> shardStarts(ReadOptions options) {
+        try {
+            return client.catalog(options).shards().stream()
+                    .filter(shard -> shard.table().equals(table.id()))
+                    .map(shard -> shard.range().from())
+                    .toList();
+        } catch (CapstanException unavailable) {
+            if (!wasListed) throw unavailable;
+            return List.of();
+        }
     }
 
     private void send(OpenBlock block) {

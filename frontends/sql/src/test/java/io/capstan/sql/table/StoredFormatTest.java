@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.IndexDefinition.State;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.transaction.StorageKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Pins the bytes of catalog entries, rows, index entries and counters. If the golden file has to
@@ -68,6 +73,28 @@ class StoredFormatTest {
         assertThat(db.rows("select * from v where name = 'n' order by n"))
                 .containsExactly("1|n|t|1|1|2", "1|n|t|2|1|4");
         assertThat(db.rows("delete from p; table c")).isEmpty();
+    }
+
+    @Test
+    void theStateOfAnIndexIsInItsLastByte() {
+        db.execute("create table t (a int unique)");
+        TableDefinition table =
+                storedRows().stream()
+                        .filter(row -> row.key().startsWith(StorageKeys.CATALOG_ENTRIES))
+                        .map(row -> CatalogCodec.decode(row.value()))
+                        .flatMap(entry ->
+                                entry instanceof TableDefinition found
+                                        ? Stream.of(found)
+                                        : Stream.empty())
+                        .findFirst()
+                        .orElseThrow();
+        Map.of(State.VALID, "01", State.READY, "03", State.REPLACED, "05", State.DEAD, "07")
+                .forEach((state, lastByte) -> {
+                    TableDefinition changed = table.with(table.indexes().getFirst().with(state));
+                    assertThat(CatalogCodec.encode(changed).hex()).endsWith(lastByte + "0000");
+                    assertThat(CatalogCodec.decode(CatalogCodec.encode(changed)))
+                            .isEqualTo(changed);
+                });
     }
 
     @Test

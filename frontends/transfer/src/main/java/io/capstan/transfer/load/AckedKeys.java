@@ -1,6 +1,7 @@
 package io.capstan.transfer.load;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
 import io.capstan.transfer.read.RowSource;
 import io.capstan.transfer.row.RowJson;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 
 /// The list of acknowledged keys, one in a line. An import appends to it, so that the lists of
@@ -61,11 +63,11 @@ public final class AckedKeys implements AutoCloseable {
         }
     }
 
-    /// Writes the key through to the system. After a first failure it does nothing more.
-    void add(Bytes key) {
+    /// Writes the keys through to the system. After a first failure it does nothing more.
+    void add(List<Mutation> rows) {
         if (list.isEmpty() || problem.isPresent()) return;
         try {
-            list.get().write(line(key));
+            for (Mutation row : rows) list.get().write(line(row.key()));
             list.get().flush();
         } catch (IOException e) {
             problem = Optional.of(e);

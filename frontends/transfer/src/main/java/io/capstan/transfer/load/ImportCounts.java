@@ -19,34 +19,36 @@ public record ImportCounts(
     public static final ImportCounts NOTHING =
             new ImportCounts(0, 0, 0, 0, Optional.empty(), Optional.empty());
 
-    ImportCounts with(RequestResult finished) {
-        ImportCounts then = finished.attempts() > 1 ? oneMoreRetried() : this;
+    ImportCounts with(RequestResult finished, int rows) {
+        ImportCounts then = finished.attempts() > 1 ? moreRetried(rows) : this;
         return switch (finished.outcome()) {
-            case Outcome.Done _ -> then.oneMoreAcknowledged();
+            case Outcome.Done _ -> then.moreAcknowledged(rows);
             case Outcome.Refused refused ->
-                    then.oneMoreRefused(refused.code() + ": " + refused.message());
-            case Outcome.Unknown unknown -> then.oneMoreUnknown(unknown.reason());
-            case Outcome.Redirected redirected -> then.oneMoreUnknown(redirected.toString());
+                    then.moreRefused(rows, refused.code() + ": " + refused.message());
+            case Outcome.Unknown unknown -> then.moreUnknown(rows, unknown.reason());
+            case Outcome.Redirected redirected -> then.moreUnknown(rows, redirected.toString());
         };
     }
 
-    private ImportCounts oneMoreAcknowledged() {
+    private ImportCounts moreAcknowledged(int rows) {
         return new ImportCounts(
-                acknowledged + 1, retried, unknown, refused, firstRefusal, firstUnknown);
+                acknowledged + rows, retried, unknown, refused, firstRefusal, firstUnknown);
     }
 
-    private ImportCounts oneMoreRetried() {
+    private ImportCounts moreRetried(int rows) {
         return new ImportCounts(
-                acknowledged, retried + 1, unknown, refused, firstRefusal, firstUnknown);
+                acknowledged, retried + rows, unknown, refused, firstRefusal, firstUnknown);
     }
 
-    private ImportCounts oneMoreRefused(String why) {
+    private ImportCounts moreRefused(int rows, String why) {
         Optional<String> first = firstRefusal.or(() -> Optional.of(why));
-        return new ImportCounts(acknowledged, retried, unknown, refused + 1, first, firstUnknown);
+        return new ImportCounts(
+                acknowledged, retried, unknown, refused + rows, first, firstUnknown);
     }
 
-    private ImportCounts oneMoreUnknown(String why) {
+    private ImportCounts moreUnknown(int rows, String why) {
         Optional<String> first = firstUnknown.or(() -> Optional.of(why));
-        return new ImportCounts(acknowledged, retried, unknown + 1, refused, firstRefusal, first);
+        return new ImportCounts(
+                acknowledged, retried, unknown + rows, refused, firstRefusal, first);
     }
 }

@@ -3,9 +3,11 @@ package io.capstan.transfer.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +19,7 @@ class AckedKeysTest {
         Path file = Files.writeString(folder.resolve("acked"), "a\ncut o");
         for (String key : new String[] {"b", "c"})
             try (AckedKeys list = AckedKeys.appendTo(file)) {
-                list.add(Bytes.utf8(key));
+                list.add(List.of(new Mutation.Put(Bytes.utf8(key), Bytes.EMPTY)));
             }
         assertThat(file).hasContent("a\ncut o\nb\nc\n");
     }

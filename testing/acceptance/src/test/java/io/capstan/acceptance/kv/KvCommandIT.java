@@ -215,6 +215,19 @@ class KvCommandIT {
     }
 
     @Test
+    void ofTwoRowsWithOneKeyTheLaterStays() throws IOException {
+        String rows =
+                IntStream.range(0, 3000)
+                        .mapToObj(i -> "twice/" + i % 1500 + "\t" + i / 1500 + "\n")
+                        .collect(Collectors.joining());
+        assertThat(output("kv", "import", file("twice.tsv", rows).toString()))
+                .startsWith("acknowledged 3000,");
+        assertThat(output("kv", "scan", "--prefix", "twice/").lines())
+                .hasSize(1500)
+                .allMatch(line -> line.endsWith("\t1"));
+    }
+
+    @Test
     void csvAndJsonImportAndBinaryValuesPrintAsBase64() throws IOException {
         Path csv = file("rows.csv", "csv/1,\"a,b\"\n");
         Path json =

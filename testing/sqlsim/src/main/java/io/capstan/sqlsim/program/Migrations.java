@@ -1,6 +1,7 @@
 package io.capstan.sqlsim.program;
 
 import io.capstan.core.random.Randomness;
+import io.capstan.sql.error.SqlState;
 import java.util.List;
 
 /// Schema changes of one transaction each. Under PostgreSQL they keep all data of their table,
@@ -64,9 +65,13 @@ public final class Migrations {
 
     private static List<String> buildIndex(SqlAttempt attempt, MigratedTable table) {
         attempt.markOnCommit(SqlMark.INDEX_BUILT);
-        return attempt.run.random().nextBoolean()
-                ? List.of("REINDEX TABLE " + table.name())
-                : List.of("DROP INDEX {t}_value", table.createIndex());
+        // A new cluster raises its version only after a while.
+        attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+        return switch (attempt.run.random().below(3)) {
+            case 0 -> List.of("REINDEX TABLE " + table.name());
+            case 1 -> List.of("REINDEX TABLE CONCURRENTLY " + table.name());
+            default -> List.of("DROP INDEX {t}_value", table.createIndex());
+        };
     }
 
     private static List<String> reload(SqlAttempt attempt) {

@@ -38,12 +38,17 @@ public final class Restores {
             List.of(
                     "DROP TABLE records",
                     "TRUNCATE records",
+                    "UPDATE padding SET n = 0",
                     "ALTER TABLE records ALTER value TYPE bigint USING 0");
     private static final int MAX_MILLIS_UNTIL_NOTICED = 1_500;
 
     private final SqlRun run;
     private final boolean ownPolicy;
     private final boolean hasDirectory;
+
+    /// In some runs, enough rows for a restore to write a block.
+    private final int paddingRows;
+
     private final BackupLocation files = new MemoryLocation();
     private final NumberedWrites records = new NumberedWrites("record");
     private final List<SqlConnection> connections = new ArrayList<>();
@@ -61,6 +66,7 @@ public final class Restores {
         this.run = run;
         this.hasDirectory = hasDirectory;
         this.ownPolicy = ownPolicy;
+        paddingRows = run.random().chance(0.25) ? 300 : 0;
     }
 
     public List<String> schema() {
@@ -68,6 +74,7 @@ public final class Restores {
                 RECORDS.create(ownPolicy ? MigratedTable.OWN_POLICY : ""),
                 RECORDS.addPrimaryKey(),
                 RECORDS.createIndex(),
+                "CREATE TABLE padding AS SELECT generate_series(1, " + paddingRows + ") n",
                 "CREATE TABLE notes (id serial PRIMARY KEY, value bigint UNIQUE)"
                         + (hasDirectory ? Tenants.DIRECTORY : ""));
     }
@@ -199,6 +206,11 @@ public final class Restores {
         SortedMap<Long, String> rows = audit.rows(RECORDS.name());
         records.check(audit, rows.keySet());
         audit.checkDatabase();
+        long kept = audit.query("SELECT count(*) FROM padding WHERE n > 0").numbers().getFirst();
+        audit.require(
+                kept == paddingRows,
+                ViolationCollector.LOST_WRITE,
+                () -> kept + " of " + paddingRows + " rows of padding are restored");
         rows.forEach((id, value) ->
                 audit.require(
                         value.equals(id.toString()),

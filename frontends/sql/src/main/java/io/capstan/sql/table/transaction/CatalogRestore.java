@@ -89,6 +89,7 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
             write(StorageKeys.NEXT_ID, savedId);
         write(StorageKeys.CATALOG_VERSION, Bytes.ofLong(version()));
         write(StoredCatalog.RESTORE_MARK, null);
+        if (present.row(StoredCatalog.WRITE_LEASE) != null) write(StoredCatalog.WRITE_LEASE, null);
     }
 
     private void publish(TableDefinition table) {

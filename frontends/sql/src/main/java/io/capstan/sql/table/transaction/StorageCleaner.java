@@ -173,8 +173,10 @@ public final class StorageCleaner {
                     return store.scan(scan, quorum ? null : Consistency.LINEARIZABLE);
                 };
         var rows = new KvCursor(scan -> PartitionedScan.read(scan, source), all);
-        for (var page = rows.nextPage(); !page.isEmpty(); page = rows.nextPage()) {
+        while (true) {
             long startMicros = database.unixMicros();
+            List<KvPage.Entry> page = rows.nextPage();
+            if (page.isEmpty()) return;
             if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
             else if (!deleteIfHeld(claim, keyspace, page)) return;
             if (mayPause) database.waitLimit().batchEnded(database.unixMicros() - startMicros);

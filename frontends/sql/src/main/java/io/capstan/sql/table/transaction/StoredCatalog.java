@@ -37,6 +37,10 @@ public final class StoredCatalog {
     public static final Bytes PREFIX = StorageKeys.prefix(0);
 
     public static final Bytes RESTORE_MARK = StorageKeys.CATALOG_ENTRIES;
+
+    /// Until when the blocks of a restore can take effect.
+    public static final Bytes WRITE_LEASE = PREFIX.concat(Bytes.utf8("w"));
+
     static final Bytes NAME = StorageKeys.catalogEntry(0);
 
     /// No catalog entry begins with this byte.
