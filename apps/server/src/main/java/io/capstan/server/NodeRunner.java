@@ -75,7 +75,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/// One running node: a host with its five ports, its thread, its admin port and its SQL port.
+/// One running node: a host with its six ports, its thread, its admin port and its SQL port.
 ///
 /// Starting first takes what can be refused (folder, addresses), then bootstraps or joins a cluster
 /// if the folder has none, then recovers. A start that fails releases everything it took. The owner

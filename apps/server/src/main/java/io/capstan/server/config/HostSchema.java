@@ -130,7 +130,7 @@ final class HostSchema {
                     new DefaultValue.Derived<>(
                             "an eighth of the heap",
                             _ -> wholeMebibytes(Math.min(heapBytes() / 8, 64 * GIB))),
-                    "The memory for recently read rows, which are then read without the store.");
+                    "The memory for recently read or scanned rows, which are then read without the store.");
 
     static final Setting<Long> BLOCK_CACHE =
             Setting.of(

@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Connects the transaction [Participant] of each replica to the node, and gives ticks to those
 /// that have locks, waiters, unfinished commits or [DelayedAnswers].
@@ -156,8 +155,13 @@ public final class Participants implements HostPart {
         }
 
         @Override
-        public boolean startRead(Supplier<Readers.Job> job, Consumer<Result> then) {
-            return reads.start(job, then);
+        public boolean canStartRead() {
+            return reads.hasRoom();
+        }
+
+        @Override
+        public void startRead(Readers.Job job, Consumer<Result> then) {
+            reads.start(job, then);
         }
 
         @Override

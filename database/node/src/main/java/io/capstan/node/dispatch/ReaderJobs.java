@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// The reads that the node has given to its [Readers]. Their results are inputs: they wait for the
 /// next turn.
@@ -28,11 +27,13 @@ public final class ReaderJobs implements HostPart {
         this.readers = readers;
     }
 
-    boolean start(Supplier<Readers.Job> job, Consumer<Result> then) {
-        if (open.size() >= MAX_OPEN) return false;
+    boolean hasRoom() {
+        return open.size() < MAX_OPEN;
+    }
+
+    void start(Readers.Job job, Consumer<Result> then) {
         open.put(++lastTicket, then);
-        readers.start(lastTicket, job.get());
-        return true;
+        readers.start(lastTicket, job);
     }
 
     public void finished(long ticket, Result result) {

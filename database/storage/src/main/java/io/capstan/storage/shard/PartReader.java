@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.Readers;
 import io.capstan.core.port.RowProgramRunner;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
@@ -16,13 +17,14 @@ import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads one part of a scan from a snapshot of the store, and runs its program. The host's loop
 /// creates it once the read is granted, and a reader thread runs it.
 ///
 /// The snapshot has every version up to the read's time. So the answer stays true whatever becomes
 /// of the replica meanwhile: it may lose its leadership, split, or collect those versions.
-final class PartReader implements Readers.Job {
+public final class PartReader implements Readers.Job {
     /// A longer output would not fit into a frame, and is declined.
     private static final int MAX_OUTPUT_BYTES = 3 << 20;
 
@@ -34,6 +36,10 @@ final class PartReader implements Readers.Job {
 
     private final KvStore.Snapshot snapshot;
     private final KvStore.View versions;
+
+    /// Null while a large commit has rows that are still staged, which `versions` merges in.
+    private final ScanCache.@Nullable Reading cache;
+
     private final Bytes section;
     private final Partitioning partitioning;
     private final RowsToRead.Part part;
@@ -44,12 +50,14 @@ final class PartReader implements Readers.Job {
     PartReader(
             KvStore.Snapshot snapshot,
             KvStore.View versions,
+            ScanCache.@Nullable Reading cache,
             VersionSpan shard,
             Partitioning partitioning,
             RowsToRead.Part part,
             HybridTime time) {
         this.snapshot = snapshot;
         this.versions = versions;
+        this.cache = cache;
         this.partitioning = partitioning;
         this.part = part;
         this.time = time;
@@ -60,6 +68,25 @@ final class PartReader implements Readers.Job {
                 part.isChecked()
                         ? List.of(part.backward() ? here.getLast() : here.getFirst())
                         : here;
+    }
+
+    /// Only a scan that is likely to read on adds to the cache.
+    static PartReader cached(
+            KvStore.Snapshot snapshot,
+            ScanCache.Partition cache,
+            VersionSpan shard,
+            Partitioning partitioning,
+            RowsToRead.Part part,
+            HybridTime time) {
+        boolean isLong = part.ranges().size() == 1 && part.limit() > Query.MAX_ROWS;
+        ScanCache.Reading reading =
+                cache.begin(snapshot, new VersionSpan(shard.section(), part.span()), isLong, time);
+        return new PartReader(snapshot, reading.versions, reading, shard, partitioning, part, time);
+    }
+
+    /// Call it on the loop, after the job has run.
+    public void end() {
+        if (cache != null) cache.end();
     }
 
     @Override
@@ -83,8 +110,8 @@ final class PartReader implements Readers.Job {
                         nanos);
         try (snapshot;
                 rows) {
-            // Rows that a large commit has not moved yet can only be merged in forwards.
-            if (part.backward() && !versions.equals(snapshot)) return declined(rows);
+            // Staged rows can only be merged in forwards.
+            if (part.backward() && cache == null) return declined(rows);
             if (part.program().isEmpty()) return answer(rows, collect(rows), Bytes.EMPTY, mostRows);
             Bytes output = programs.run(part.program(), rows, part.limit()).orElse(null);
             if (output == null || output.length() > MAX_OUTPUT_BYTES) return declined(rows);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants
 /// 1. A cached row is the newest version in the store, or the information that there is none. A
 ///    write updates a row that is cached, but does not add it.
-/// 2. The cache uses at most `maxBytes`; beyond that the least recently read rows are evicted.
+/// 2. With its [ScanCache], it uses at most `maxBytes`; beyond that the least recently read rows
+///    are evicted.
 ///
 /// Cached rows never share memory with a frame or a log entry.
 public final class RowCache {
@@ -31,6 +32,7 @@ public final class RowCache {
 
     private final LinkedHashMap<RowKey, CachedRow> rows = new LinkedHashMap<>(16, 0.75f, true);
     private final long maxBytes;
+    private final ScanCache scans;
     private long bytes;
     private long states;
     private long hits;
@@ -40,6 +42,7 @@ public final class RowCache {
     public RowCache(long maxBytes) {
         Invariant.check(maxBytes >= 0, "a cache of %s bytes", maxBytes);
         this.maxBytes = maxBytes;
+        scans = new ScanCache(this, maxBytes);
     }
 
     /// Creates the partition for one state of a shard. Another state of the same shard, such as one
@@ -48,8 +51,24 @@ public final class RowCache {
         return new CachePartition(++states);
     }
 
+    ScanCache.Partition newScanPartition() {
+        return scans.new Partition();
+    }
+
     public long bytes() {
-        return bytes;
+        return bytes + scans.bytes();
+    }
+
+    /// Blocks get what the rows leave free, and at least half.
+    boolean hasRoomForBlock(long blockBytes) {
+        return scans.bytes() + blockBytes <= Math.max(maxBytes - bytes, maxBytes / 2);
+    }
+
+    void evictToLimit() {
+        while (bytes() > maxBytes) {
+            if (scans.bytes() > maxBytes / 2) scans.evictOldest();
+            else evict(rows.firstEntry().getKey());
+        }
     }
 
     /// The number of reads that found their row in the cache.
@@ -75,7 +94,7 @@ public final class RowCache {
         }
         CachedRow before = rows.put(place, known);
         bytes += weight - (before == null ? 0 : weight(place, before));
-        while (bytes > maxBytes) evict(rows.firstEntry().getKey());
+        evictToLimit();
     }
 
     private void evict(RowKey place) {

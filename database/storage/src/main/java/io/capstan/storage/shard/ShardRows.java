@@ -8,7 +8,6 @@ import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
-import io.capstan.core.port.Readers;
 import io.capstan.core.protocol.RowView;
 import io.capstan.core.protocol.RowWrites;
 import io.capstan.core.request.Command;
@@ -181,12 +180,15 @@ public final class ShardRows {
         return new TransactionReader(changes.snapshotOver(latest(), asOf), partitioning);
     }
 
-    /// A job that reads the part as of a time, under the conditions of [#at]. It must be run, which
-    /// releases its snapshot.
-    public Readers.Job partReader(RowsToRead.Part part, HybridTime asOf) {
+    /// A job that reads the part as of a time, under the conditions of [#at]. It must be run, and
+    /// then be [ended][PartReader#end].
+    public PartReader partReader(RowsToRead.Part part, HybridTime asOf) {
         Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
         KvStore.Snapshot snapshot = store.snapshot();
-        return new PartReader(snapshot, versionsIn(snapshot), span, partitioning, part, asOf);
+        return stagedCommits.isEmpty()
+                ? PartReader.cached(snapshot, changes.scanned(), span, partitioning, part, asOf)
+                : new PartReader(
+                        snapshot, versionsIn(snapshot), null, span, partitioning, part, asOf);
     }
 
     /// The changes of the rows, for feeds. Everything applied must be in the store when they read.

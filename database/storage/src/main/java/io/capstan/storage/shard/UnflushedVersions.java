@@ -25,6 +25,7 @@ final class UnflushedVersions {
     private final Partitioning partitioning;
     private final RowCache sharedCache;
     private RowCache.CachePartition cache;
+    private final ScanCache.Partition scanned;
     private final List<Version> versions = new ArrayList<>();
 
     /// Built only for reads: most batches are written before anybody reads them.
@@ -39,6 +40,7 @@ final class UnflushedVersions {
         this.span = span;
         this.partitioning = partitioning;
         sharedCache = cache;
+        scanned = cache.newScanPartition();
         this.cache = cache.newPartition();
     }
 
@@ -46,7 +48,12 @@ final class UnflushedVersions {
     void forgetStoredRows() {
         Invariant.check(isEmpty(), "stored rows change below unflushed ones");
         cache = sharedCache.newPartition();
+        scanned.clear();
         deletedRanges = new DeletedRanges();
+    }
+
+    ScanCache.Partition scanned() {
+        return scanned;
     }
 
     boolean isEmpty() {
@@ -101,7 +108,10 @@ final class UnflushedVersions {
 
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
-        for (Version each : versions) cache.update(each.routingKey(), each.row());
+        for (Version each : versions) {
+            cache.update(each.routingKey(), each.row());
+            scanned.written(each.storeKey());
+        }
         versions.clear();
         newest.clear();
         versionsInNewest = 0;

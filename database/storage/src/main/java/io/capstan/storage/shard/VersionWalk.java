@@ -86,6 +86,7 @@ final class VersionWalk implements AutoCloseable {
         Bytes row = StoreKeys.routingKey(storeKey);
         Bytes after = StoreKeys.afterVersions(span.section(), row);
         if (backward || stored == null) {
+            stored = null;
             Bytes from = StoreKeys.version(span.section(), row, new HybridTime(asOf));
             try (KvStore.Cursor versions = store.scanVersions(from, after)) {
                 if (versions.next()) take(versions.key(), versions);

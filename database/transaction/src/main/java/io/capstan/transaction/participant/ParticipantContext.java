@@ -14,7 +14,6 @@ import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// What a [Participant] needs from its replica and its node.
 public interface ParticipantContext {
@@ -33,9 +32,11 @@ public interface ParticipantContext {
 
     void answer(Request request, Outcome outcome);
 
-    /// Has a reader thread run the job, and calls `then` in a later turn. Returns false, without
-    /// creating the job, if too many wait already.
-    boolean startRead(Supplier<Readers.Job> job, Consumer<Result> then);
+    /// False if too many reads wait for a reader thread.
+    boolean canStartRead();
+
+    /// Has a reader thread run the job, and calls `then` in a later turn.
+    void startRead(Readers.Job job, Consumer<Result> then);
 
     /// Whether somebody still waits for the request's answer.
     boolean isAwaited(Request request);

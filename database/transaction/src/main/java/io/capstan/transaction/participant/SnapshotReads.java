@@ -18,6 +18,7 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.storage.shard.PartReader;
 import io.capstan.storage.shard.PreparedParts;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.TransactionReader;
@@ -146,17 +147,22 @@ final class SnapshotReads {
         }
 
         private Optional<Outcome> start(RowsToRead.Part part) {
+            if (!context.canStartRead())
+                return Optional.of(
+                        new Outcome.Refused(
+                                ErrorCode.OVERLOADED,
+                                "too many scans wait for the node of "
+                                        + context.store().shard()
+                                        + "; try again later"));
             Outcome.Done granted = context.done(Result.WRITTEN, time);
-            if (context.startRead(
-                    () -> context.store().rows().partReader(part, time),
-                    result -> context.answer(request, granted.withResult(result))))
-                return Optional.empty();
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.OVERLOADED,
-                            "too many scans wait for the node of "
-                                    + context.store().shard()
-                                    + "; try again later"));
+            PartReader reader = context.store().rows().partReader(part, time);
+            context.startRead(
+                    reader,
+                    result -> {
+                        reader.end();
+                        context.answer(request, granted.withResult(result));
+                    });
+            return Optional.empty();
         }
 
         private Outcome get(TransactionReader reader, List<Bytes> keys) {

@@ -26,13 +26,15 @@ final class AggregateState {
     private final Execution execution;
     private @Nullable FirstOccurrences distinct;
     private @Nullable RowSorter unsorted;
+    private long chargedBytes;
 
     AggregateState(AggregateCall call, MemoryBudget memory, Execution execution) {
         this.call = call;
         this.accumulator = call.function().newAccumulator(execution.functions());
         this.memory = memory;
         this.execution = execution;
-        memory.adjust(OVERHEAD_BYTES + accumulator.sizeBytes());
+        chargedBytes = accumulator.sizeBytes();
+        memory.adjust(OVERHEAD_BYTES + chargedBytes);
     }
 
     /// Adds the row that is in the slots.
@@ -40,7 +42,10 @@ final class AggregateState {
         if (!call.filter().holds(execution)) {
             return;
         }
-        @Nullable Object[] arguments = Expressions.evaluate(call.arguments(), execution);
+        @Nullable Object[] arguments =
+                call.arguments().size() == 1
+                        ? new @Nullable Object[] {call.arguments().getFirst().evaluate(execution)}
+                        : Expressions.evaluate(call.arguments(), execution);
         if (call.distinct() && distinct == null) {
             memory.adjust(COLLECTION_BYTES);
             distinct = new FirstOccurrences(call.arguments(), memory, execution);
@@ -52,9 +57,8 @@ final class AggregateState {
 
     /// Adds the rows of a state that a shard has [written][#writePartial].
     void merge(WireReader in) {
-        long before = accumulator.sizeBytes();
         accumulator.merge(new RowEncoding().readRow(in, in.count()));
-        memory.adjust(accumulator.sizeBytes() - before);
+        chargeGrowth();
     }
 
     void writePartial(WireWriter out) {
@@ -106,12 +110,17 @@ final class AggregateState {
     }
 
     void releaseMemory() {
-        memory.adjust(-OVERHEAD_BYTES - accumulator.sizeBytes());
+        memory.adjust(-OVERHEAD_BYTES - chargedBytes);
     }
 
     private void accumulate(@Nullable Object[] arguments) {
-        long before = accumulator.sizeBytes();
         accumulator.add(arguments);
-        memory.adjust(accumulator.sizeBytes() - before);
+        chargeGrowth();
+    }
+
+    private void chargeGrowth() {
+        long bytes = accumulator.sizeBytes();
+        if (bytes != chargedBytes) memory.adjust(bytes - chargedBytes);
+        chargedBytes = bytes;
     }
 }

@@ -55,7 +55,7 @@ public record BatchedScan(
         Cursor found = ranges.scanAll(batch.prefixes.values(), execution);
         while (found.next()) {
             @Nullable Object[] row = slots.save(execution, match.buildKeys());
-            rows.add(rows.keyOf(row), row);
+            rows.add(row);
         }
         rows.finish();
         return rows;

@@ -8,9 +8,9 @@ import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.spill.HashSorter;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -22,12 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// the groups go on growing, as with `string_agg` or DISTINCT. Afterwards the waiting rows are read
 /// by the hash of their key, and each of their groups is finished and forgotten in its turn.
 final class GroupTable {
+    /// The objects of a group, without its row and its states.
+    private static final int GROUP_BYTES = 104;
+
     private final Aggregate plan;
     private final MemoryBudget owner;
     private final MemoryBudget memory;
     private final Execution execution;
     private final Supplier<@Nullable Bytes> statesOfRow;
-    private final Map<List<@Nullable Object>, Group> groups = new LinkedHashMap<>();
+    private final KeyBytes key = new KeyBytes();
+    private final KeyNumbers numbers;
+
+    /// By the numbers of their keys; null once one is finished.
+    private final List<@Nullable Group> groups = new ArrayList<>();
+
     private @Nullable HashSorter waiting;
 
     /// At a shard, the states of the group that was returned last.
@@ -42,7 +50,8 @@ final class GroupTable {
         final MemoryBudget share = memory.newShare();
 
         Group() {
-            share.reserveHashEntry(firstRow);
+            share.reserve(firstRow);
+            share.adjust(GROUP_BYTES);
             for (AggregateCall call : plan.calls())
                 states.add(new AggregateState(call, share, execution));
         }
@@ -80,6 +89,7 @@ final class GroupTable {
         this.owner = owner;
         this.execution = execution;
         memory = owner.newShare();
+        numbers = new KeyNumbers(memory);
     }
 
     /// For a shard: the groups have [#partialStates] in place of results.
@@ -97,7 +107,7 @@ final class GroupTable {
     Cursor read(Cursor rows) {
         if (plan.keys().isEmpty()) {
             var only = new Group();
-            groups.put(List.of(), only);
+            groups.add(only);
             while (rows.next()) only.add(statesOfRow.get());
             return finish(groups);
         }
@@ -108,19 +118,28 @@ final class GroupTable {
     }
 
     private void add() {
-        List<@Nullable Object> key = currentKey();
+        key.of(plan.keys(), execution);
         if (waiting == null && memory.isFull()) {
             waiting = new HashSorter(owner, execution);
             ceilingBytes = memory.reservedBytes() + memory.reservedBytes() / 8;
         }
         if (waiting == null) {
-            groups.computeIfAbsent(key, _ -> new Group()).add(statesOfRow.get());
+            int number = numbers.add(key);
+            if (number == groups.size()) groups.add(new Group());
+            addTo(number);
             return;
         }
         if (memory.reservedBytes() > ceilingBytes) ceilingBytes = 0;
-        Group group = ceilingBytes == 0 ? null : groups.get(key);
-        if (group != null) group.add(statesOfRow.get());
-        else waiting.add(key, HashSorter.appended(plan.slots().save(execution), statesOfRow.get()));
+        int number = ceilingBytes == 0 ? KeyNumbers.ABSENT : numbers.find(key);
+        if (number != KeyNumbers.ABSENT) addTo(number);
+        else
+            waiting.add(
+                    currentKey(),
+                    HashSorter.appended(plan.slots().save(execution), statesOfRow.get()));
+    }
+
+    private void addTo(int number) {
+        Objects.requireNonNull(groups.get(number)).add(statesOfRow.get());
     }
 
     private List<@Nullable Object> currentKey() {
@@ -141,7 +160,7 @@ final class GroupTable {
         };
     }
 
-    private Map<List<@Nullable Object>, Group> readBatch(HashSorter.Batches batches) {
+    private List<@Nullable Group> readBatch(HashSorter.Batches batches) {
         Map<List<@Nullable Object>, Group> batch = new LinkedHashMap<>();
         for (var row = batches.nextRow(); row != null; row = batches.nextRow()) {
             execution.step();
@@ -149,20 +168,27 @@ final class GroupTable {
             batch.computeIfAbsent(currentKey(), this::takeGroup)
                     .add((Bytes) row[plan.slots().size()]);
         }
-        return batch;
+        return new ArrayList<>(batch.values());
     }
 
-    private Group takeGroup(List<@Nullable Object> key) {
-        return Objects.requireNonNullElseGet(groups.remove(key), Group::new);
+    private Group takeGroup(List<@Nullable Object> hashKey) {
+        int number = numbers.find(key.of(hashKey));
+        return number == KeyNumbers.ABSENT
+                ? new Group()
+                : Objects.requireNonNull(groups.set(number, null));
     }
 
-    private static Cursor finish(Map<List<@Nullable Object>, Group> complete) {
-        Iterator<Group> remaining = complete.values().iterator();
+    private static Cursor finish(List<@Nullable Group> complete) {
+        ListIterator<@Nullable Group> remaining = complete.listIterator();
         return () -> {
-            if (!remaining.hasNext()) return false;
-            remaining.next().finish();
-            remaining.remove();
-            return true;
+            while (remaining.hasNext()) {
+                Group group = remaining.next();
+                if (group == null) continue;
+                remaining.set(null);
+                group.finish();
+                return true;
+            }
+            return false;
         };
     }
 }

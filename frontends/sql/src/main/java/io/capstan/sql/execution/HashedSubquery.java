@@ -44,7 +44,7 @@ public record HashedSubquery(Operator input, SlotList slots, HashMatch match, St
             List<@Nullable Object> key = rows.complete().keyOf(row);
             JoinTable table = key.contains(null) ? rows.withNulls() : rows.complete();
             if (!table.hasInMemory(key)) {
-                table.add(key, row);
+                table.add(row);
             }
         }
         rows.complete().finish();

@@ -8,14 +8,11 @@ import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.spill.HashSorter;
 import io.capstan.sql.spill.HashedRowFile;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of one side of a join, found by their join keys: in memory, or else in the temporary
@@ -28,19 +25,12 @@ final class JoinTable {
     private final MemoryBudget owner;
     private final MemoryBudget memory;
     private final Execution execution;
-    private Map<List<@Nullable Object>, List<Row>> buckets = new LinkedHashMap<>();
+    private final KeyBytes keyBytes = new KeyBytes();
+    private RowsByKey inMemory;
     private @Nullable HashSorter spilling;
     private @Nullable HashedRowFile file;
     private @Nullable BitSet matched;
     private int rowCount;
-
-    /// `values`: those of the slots, and then those of the keys.
-    @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
-    private record Row(@Nullable Object[] values, int number) {}
-
-    private interface Rows {
-        @Nullable Row next();
-    }
 
     JoinTable(SlotList slots, HashMatch match, MemoryBudget owner, Execution execution) {
         this.match = match;
@@ -48,6 +38,7 @@ final class JoinTable {
         this.owner = owner;
         this.execution = execution;
         memory = owner.newShare();
+        inMemory = new RowsByKey(memory);
     }
 
     /// Adds all rows and finishes. Without `maySpill`, it gives up once they do not fit into half
@@ -57,11 +48,10 @@ final class JoinTable {
         Cursor rows = input.open(execution, Operator.ALL_ROWS);
         while (rows.next()) {
             @Nullable Object[] row = slots.save(execution, match.buildKeys());
-            if (maySpill) add(keyOf(row), row);
-            else keep(keyOf(row), row);
+            keep(row);
+            if (maySpill && memory.isFull()) spill();
             if (memory.reservedBytes() > maxBytes) {
-                buckets = new LinkedHashMap<>();
-                memory.releaseAll();
+                forgetRows();
                 return false;
             }
         }
@@ -76,37 +66,36 @@ final class JoinTable {
 
     /// Whether the key is known to have a row, without a look into the file.
     boolean hasInMemory(List<@Nullable Object> key) {
-        return buckets.containsKey(key);
+        return inMemory.first(keyBytes.of(key)) != RowsByKey.NONE;
     }
 
-    void add(List<@Nullable Object> key, @Nullable Object[] row) {
-        keep(key, row);
+    /// `row`: the values of the slots, and then those of the keys.
+    void add(@Nullable Object[] row) {
+        keep(row);
         if (memory.isFull()) spill();
     }
 
-    private void keep(List<@Nullable Object> key, @Nullable Object[] row) {
+    private void keep(@Nullable Object[] row) {
         if (rowCount == Integer.MAX_VALUE)
             throw new SqlException(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "the inner side of a join has more than " + rowCount + " rows");
-        int number = rowCount++;
-        if (spilling != null) {
-            spilling.add(key, row);
-            return;
-        }
-        List<Row> bucket = buckets.computeIfAbsent(key, _ -> new ArrayList<>(1));
-        if (bucket.isEmpty()) memory.reserveHashEntry(row);
-        else memory.reserve(row);
-        bucket.add(new Row(row, number));
+        rowCount++;
+        if (spilling != null) spilling.add(keyOf(row), row);
+        else inMemory.add(keyBytes.of(match.buildKeys(), row, slots.size()), row);
     }
 
     private void spill() {
         var sorter = new HashSorter(owner, execution);
-        memory.releaseAll();
-        for (var bucket : buckets.entrySet())
-            for (Row row : bucket.getValue()) sorter.add(bucket.getKey(), row.values());
-        buckets = new LinkedHashMap<>();
+        RowsByKey rows = inMemory;
+        forgetRows();
+        for (int row = 0; row < rows.size(); row++) sorter.add(keyOf(rows.get(row)), rows.get(row));
         spilling = sorter;
+    }
+
+    private void forgetRows() {
+        inMemory = new RowsByKey(memory);
+        memory.releaseAll();
     }
 
     void finish() {
@@ -126,54 +115,70 @@ final class JoinTable {
 
     /// The rows that match the current row of the other side.
     Cursor probe() {
-        if (file == null && buckets.isEmpty()) return Cursor.EMPTY;
-        List<@Nullable Object> key = match.probeKey(execution);
-        return key.contains(null) ? Cursor.EMPTY : probe(key);
+        if (file != null) {
+            List<@Nullable Object> key = match.probeKey(execution);
+            return key.contains(null) ? Cursor.EMPTY : probe(key);
+        }
+        if (inMemory.size() == 0 || keyBytes.of(match.probeKeys(), execution).hasNull())
+            return Cursor.EMPTY;
+        return probeMemory(keyBytes);
     }
 
     Cursor probe(List<@Nullable Object> key) {
-        List<Row> bucket = buckets.get(key);
-        if (file == null && bucket == null) return Cursor.EMPTY;
-        Rows candidates =
-                file == null
-                        ? of(Objects.requireNonNull(bucket).iterator())
-                        : of(file.candidates(key));
+        if (file == null) return probeMemory(keyBytes.of(key));
+        HashedRowFile.Rows candidates = file.candidates(key);
         return () -> {
-            for (Row row = candidates.next(); row != null; row = candidates.next()) {
+            for (var row = candidates.next(); row != null; row = candidates.next()) {
                 execution.step();
-                if (file != null && !keyOf(row.values()).equals(key)) continue;
-                slots.load(execution, row.values());
-                if (!Filter.allHold(match.residual(), execution)) continue;
-                if (matched != null) matched.set(row.number());
-                return true;
+                if (keyOf(row).equals(key) && matches(row, (int) candidates.number())) return true;
             }
             return false;
         };
     }
 
+    private Cursor probeMemory(KeyBytes key) {
+        int first = inMemory.first(key);
+        if (first == RowsByKey.NONE) return Cursor.EMPTY;
+        return new Cursor() {
+            private int next = first;
+
+            @Override
+            public boolean next() {
+                while (next != RowsByKey.NONE) {
+                    execution.step();
+                    int row = next;
+                    next = inMemory.next(row);
+                    if (matches(inMemory.get(row), row)) return true;
+                }
+                return false;
+            }
+        };
+    }
+
+    private boolean matches(@Nullable Object[] row, int number) {
+        slots.load(execution, row);
+        if (!Filter.allHold(match.residual(), execution)) return false;
+        if (matched != null) matched.set(number);
+        return true;
+    }
+
     /// The rows that no probe has returned, each with its keys appended.
     RowCursor unmatched() {
-        Rows rows =
-                file == null
-                        ? of(buckets.values().stream().flatMap(List::stream).iterator())
-                        : of(file.all());
+        if (file == null) {
+            Iterator<Integer> numbers =
+                    IntStream.range(0, inMemory.size()).filter(this::isUnmatched).iterator();
+            return () -> numbers.hasNext() ? inMemory.get(numbers.next()) : null;
+        }
+        HashedRowFile.Rows rows = file.all();
         return () -> {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
-                execution.step();
-                if (matched == null || !matched.get(row.number())) return row.values();
-            }
-            return null;
+            @Nullable Object[] row = rows.next();
+            while (row != null && !isUnmatched((int) rows.number())) row = rows.next();
+            return row;
         };
     }
 
-    private static Rows of(Iterator<Row> rows) {
-        return () -> rows.hasNext() ? rows.next() : null;
-    }
-
-    private static Rows of(HashedRowFile.Rows rows) {
-        return () -> {
-            @Nullable Object[] values = rows.next();
-            return values == null ? null : new Row(values, (int) rows.number());
-        };
+    private boolean isUnmatched(int number) {
+        execution.step();
+        return matched == null || !matched.get(number);
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a [RowProgram] has made of one part: whether its rows stand for groups, three counts, and
-/// the rows. A row is the values of the program's columns, encoded as they are stored. That of a
-/// group continues with the partial states of its aggregates.
+/// the rows. A row is the values of the columns that are sent, encoded as they are stored. That of
+/// a group continues with the partial states of its aggregates.
 final class ProgramOutput {
     private static final int HEADER_BYTES = 4 * Integer.BYTES;
 

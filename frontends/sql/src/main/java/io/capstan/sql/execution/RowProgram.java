@@ -6,6 +6,7 @@ import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,9 @@ record RowProgram(
     ///
     /// @param number that in the stored rows; 0 for the row id, which is in the key
     /// @param missingValue that of the rows which are older than the column
-    record StoredColumn(int number, SqlType type, @Nullable Object missingValue, int slot) {}
+    /// @param isSent false if only conditions that the shard checks read it
+    record StoredColumn(
+            int number, SqlType type, @Nullable Object missingValue, boolean isSent, int slot) {}
 
     /// A sort for more rows is not worth doing twice.
     private static final int MAX_TOP_ROWS = 4_096;
@@ -32,23 +35,27 @@ record RowProgram(
             List<Expression> conditions,
             List<Compute.Output> computed,
             Reduction reduction) {
-        List<StoredColumn> columns =
-                table.used().stream().mapToObj(position -> columnOf(table, position)).toList();
         var writer = new ExpressionWriter();
-        columns.forEach(column -> writer.declare(column.slot()));
+        table.used().stream().forEach(position -> writer.declare(table.slots().get(position)));
         List<Expression> pushed = conditions.stream().takeWhile(writer::canWrite).toList();
+        BitSet unsent = pushed.size() == conditions.size() ? table.filterOnly() : new BitSet();
+        List<StoredColumn> columns =
+                table.used().stream()
+                        .mapToObj(position -> columnOf(table, position, !unsent.get(position)))
+                        .toList();
         var reducing = new RowProgram(columns, pushed, computed, reduction);
         return pushed.size() == conditions.size() && reducing.canReduce(writer)
                 ? reducing
                 : reducing.onlyFiltering();
     }
 
-    private static StoredColumn columnOf(TableColumns table, int position) {
+    private static StoredColumn columnOf(TableColumns table, int position, boolean isSent) {
         Column column = table.table().columns().get(position);
         return new StoredColumn(
                 column.number(),
                 column.type(),
                 table.table().missingValue(position),
+                isSent,
                 table.slots().get(position));
     }
 
@@ -78,6 +85,10 @@ record RowProgram(
         return new RowProgram(columns, conditions, List.of(), new Reduction.None());
     }
 
+    List<StoredColumn> sentColumns() {
+        return columns.stream().filter(StoredColumn::isSent).toList();
+    }
+
     /// For EXPLAIN.
     String summary() {
         List<String> steps = new ArrayList<>();
@@ -85,7 +96,8 @@ record RowProgram(
         steps.add(
                 switch (reduction) {
                     case Reduction.None _ ->
-                            columns.size() + (columns.size() == 1 ? " column" : " columns");
+                            sentColumns().size()
+                                    + (sentColumns().size() == 1 ? " column" : " columns");
                     case Reduction.FirstOfKeys _ -> "distinct";
                     case Reduction.Top _ -> "top-N sort";
                     case Reduction.Groups groups ->

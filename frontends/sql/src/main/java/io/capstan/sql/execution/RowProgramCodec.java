@@ -38,6 +38,7 @@ final class RowProgramCodec {
         for (RowProgram.StoredColumn column : program.columns()) {
             TypeCodec.INSTANCE.write(column.type(), out.varint(column.number()));
             ValueEncoding.write(out, column.type(), column.missingValue());
+            out.bool(column.isSent());
             expressions.declare(column.slot());
         }
         expressions.write(program.conditions(), execution, out);
@@ -102,7 +103,11 @@ final class RowProgramCodec {
         int number = in.varintAsInt();
         SqlType type = TypeCodec.INSTANCE.read(in);
         return new RowProgram.StoredColumn(
-                number, type, ValueEncoding.read(in, type), expressions.declare(type).slot());
+                number,
+                type,
+                ValueEncoding.read(in, type),
+                in.bool(),
+                expressions.declare(type).slot());
     }
 
     private static Reduction readReduction(WireReader in, ExpressionReader expressions) {

@@ -155,7 +155,8 @@ public enum ScanProgramRunner implements RowProgramRunner {
 
         private void writeColumns() {
             for (RowProgram.StoredColumn column : program.columns())
-                ValueEncoding.write(out, column.type(), execution.get(column.slot()));
+                if (column.isSent())
+                    ValueEncoding.write(out, column.type(), execution.get(column.slot()));
             if (out.size() > 4 * FULL_OUTPUT_BYTES)
                 throw new IllegalStateException("the output is too large");
         }

@@ -96,9 +96,10 @@ final class StoredRow {
         return key.slice(StorageKeys.PREFIX_BYTES, key.length());
     }
 
-    /// All columns, in their order.
+    /// The columns that are sent, in their order.
     void copyTo(WireWriter out) {
         for (int i = 0; i < columns.length; i++) {
+            if (!columns[i].isSent()) continue;
             if (headers[i] == ABSENT) ValueEncoding.write(out, columns[i].type(), decode(i));
             else out.raw(value.slice(headers[i], ends[i]));
         }

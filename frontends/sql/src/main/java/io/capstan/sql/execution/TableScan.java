@@ -88,7 +88,7 @@ final class TableScan implements Cursor {
     /// Parts arrive too quickly for a wait to notice a cancel request, and may have no row at all.
     private void begin(Bytes bytes, RowProgram sent) {
         execution.functions().checkInterrupt();
-        var begun = new ProgramOutput(bytes, sent.columns());
+        var begun = new ProgramOutput(bytes, sent.sentColumns());
         output = begun;
         plan.countUnsentRows(execution, begun.matches - begun.results);
         boolean isUseless = begun.results >= MIN_JUDGED_ROWS && begun.results > begun.matches / 2;

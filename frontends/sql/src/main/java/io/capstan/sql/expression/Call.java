@@ -1,9 +1,11 @@
 package io.capstan.sql.expression;
 
+import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.Values;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,28 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
 
     @Override
     public @Nullable Object evaluate(Execution execution) {
+        if (function.definition().body() instanceof FunctionBody.Binary body)
+            return evaluateBinary(body, execution);
         return function.invoke(execution.functions(), Expressions.evaluate(operands, execution));
+    }
+
+    private @Nullable Object evaluateBinary(FunctionBody.Binary body, Execution execution) {
+        Object left = operands.get(0).evaluate(execution);
+        if (!Values.isSmall(left)) return evaluateLarge(left, execution);
+        Object right = operands.get(1).evaluate(execution);
+        if (left == null || right == null) return null;
+        return Values.isSmall(right)
+                ? body.apply(left, right)
+                : function.invoke(execution.functions(), left, right);
+    }
+
+    /// The node is charged for the left operand while it waits for the right one.
+    private @Nullable Object evaluateLarge(@Nullable Object left, Execution execution) {
+        long bytes = operands.get(0) instanceof SlotValue ? 0 : Values.sizeBytes(left);
+        execution.adjustOperands(bytes);
+        Object right = Expressions.evaluate(operands.subList(1, 2), execution)[0];
+        execution.adjustOperands(-bytes);
+        return function.invoke(execution.functions(), left, right);
     }
 
     @Override

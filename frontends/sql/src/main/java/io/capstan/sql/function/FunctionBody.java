@@ -11,6 +11,18 @@ public sealed interface FunctionBody {
         @Nullable Object apply(Arguments arguments);
     }
 
+    /// A strict function of two values whose work and result are small if these are. Comparisons
+    /// and arithmetic have this form, which a call can use without an array of arguments.
+    @FunctionalInterface
+    interface Binary extends Scalar {
+        Object apply(Object left, Object right);
+
+        @Override
+        default Object apply(Arguments arguments) {
+            return apply(arguments.value(0), arguments.value(1));
+        }
+    }
+
     /// Gives a value for each row. It reads its arguments before it returns.
     @FunctionalInterface
     non-sealed interface SetReturning extends FunctionBody {

@@ -46,6 +46,10 @@ public final class FunctionRegistry {
         add(signature, body);
     }
 
+    public void binary(String signature, FunctionBody.Binary body) {
+        add(signature, body);
+    }
+
     public void setReturning(String signature, FunctionBody.SetReturning body) {
         add(signature, body);
     }

@@ -2,6 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.ExplainDescription;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Pushdown;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.execution.TableColumns;
@@ -66,6 +67,8 @@ public final class PlanPrinter {
                         .summary()
                         .ifPresent(text -> lines.add(indent + text));
         }
+        String atShards = showsCosts ? Pushdown.describe(operator) : "";
+        if (!atShards.isEmpty()) lines.add(indent + "At Shards: " + atShards);
         for (Operator input : description.inputs()) {
             if (isNew(input)) printOperator(input, indent + ARROW);
         }

@@ -16,10 +16,13 @@ final class FetchSize {
 
     private static final long ROW_OVERHEAD_BYTES = 128;
 
+    /// A node reads the keys of one fetch on its event loop, where other requests wait meanwhile.
+    private static final int MAX_ROWS = 512;
+
     private long widestBytes;
 
     int rows() {
-        return widestBytes == 0 ? FIRST_ROWS : (int) Math.max(1, TARGET_BYTES / widestBytes);
+        return widestBytes == 0 ? FIRST_ROWS : Math.clamp(TARGET_BYTES / widestBytes, 1, MAX_ROWS);
     }
 
     static long sizeBytes(List<KvPage.Entry> page) {

@@ -47,7 +47,9 @@ public final class ValueEncoding {
 
     public static @Nullable Object read(WireReader in, SqlType type) {
         int header = in.varintAsInt();
-        return header == 0 ? null : decode(type, in.raw(header - 1));
+        if (header == 0) return null;
+        Bytes content = in.raw(header - 1);
+        return decode(type, content, 0, content.length());
     }
 
     /// Decodes the content between these positions. The most common types need no slice.
@@ -59,7 +61,7 @@ public final class ValueEncoding {
             if (header > NOT_FINITE)
                 return BigDecimal.valueOf(decodeLong(bytes, from + 1, until), header - 1);
         }
-        return decode(type, bytes.slice(from, until));
+        return decode(type, until - from == bytes.length() ? bytes : bytes.slice(from, until));
     }
 
     public static void skip(WireReader in) {

@@ -23,6 +23,7 @@ public final class Values {
 
     private static final int OBJECT_BYTES = 24;
     private static final int LARGE_BYTES = 512;
+    private static final int SMALL_LENGTH = 128;
 
     private Values() {}
 
@@ -69,24 +70,45 @@ public final class Values {
 
     /// Whether work on the value takes so long that the deadline should be checked first.
     public static boolean isLarge(@Nullable Object value) {
+        if (isSmall(value)) return false;
         return value instanceof ArrayValue
                 || value instanceof RecordValue
                 || sizeBytes(value) > LARGE_BYTES;
     }
 
+    /// A quick test for the most common values that are not [large][#isLarge].
+    public static boolean isSmall(@Nullable Object value) {
+        if (value instanceof Long || value == null) return true;
+        if (value instanceof BigDecimal number)
+            return number.scale() <= SMALL_LENGTH && number.precision() <= SMALL_LENGTH;
+        return value instanceof String text
+                ? text.length() <= SMALL_LENGTH
+                : value instanceof Number;
+    }
+
     /// An estimate of the heap that the value occupies.
     public static long sizeBytes(@Nullable Object value) {
-        return sizeBytes(value, 0);
+        // The most common values come before the switch, which is slow.
+        if (value instanceof Long) return OBJECT_BYTES;
+        if (value instanceof String text) return sizeOf(text);
+        return value instanceof BigDecimal number ? sizeOf(number) : sizeBytes(value, 0);
+    }
+
+    private static long sizeOf(String text) {
+        return 2 * OBJECT_BYTES + 2L * text.length();
+    }
+
+    private static long sizeOf(BigDecimal number) {
+        return 2L * OBJECT_BYTES + Math.max(number.precision(), number.scale());
     }
 
     private static long sizeBytes(@Nullable Object value, int depth) {
         return switch (value) {
             case null -> Long.BYTES;
             case Long _ -> OBJECT_BYTES;
-            case String text -> 2 * OBJECT_BYTES + 2L * text.length();
+            case String text -> sizeOf(text);
             case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
-            case BigDecimal number ->
-                    2L * OBJECT_BYTES + Math.max(number.precision(), number.scale());
+            case BigDecimal number -> sizeOf(number);
             case Json json -> json.sizeBytes();
             case ArrayValue array -> sizeOfAll(array.elements(), depth + 1);
             case RecordValue row -> sizeOfAll(row.values(), depth + 1);

@@ -31,7 +31,7 @@ class SpillTest {
             strings = {
                 "select id, pad from v order by k desc",
                 "select id from v order by pad limit 900 offset 5",
-                "select distinct pad from v",
+                "select distinct pad || pad from v",
                 "select distinct on (pad) id from v order by pad desc, k",
                 "select pad, count(*), sum(id), string_agg(id::text, ',') from v group by pad order by pad",
                 "select k % 2, count(distinct pad), sum(distinct k) from v group by 1 order by 1",
@@ -82,7 +82,8 @@ class SpillTest {
 
     @Test
     void anUpdateChangesEachRowOnceAlthoughItsJoinRepeatsThem() {
-        db.execute("create table t (id int primary key, n int); insert into t select id, 0 from v");
+        db.execute(
+                "create table t (id int primary key, n int); insert into t select generate_series(1, 9000), 0");
         db.execute("set capstan.statement_memory = '300kB'");
         db.execute("update t set n = n + g from generate_series(1, 2) g");
         assertThat(files.largestFileBytes).isPositive();

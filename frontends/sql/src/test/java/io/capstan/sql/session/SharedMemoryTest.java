@@ -69,7 +69,7 @@ class SharedMemoryTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "select distinct x || i from (ROWS) r",
+                "select distinct x || x || i from (ROWS) r",
                 "select count(*) from (ROWS) r group by x || i",
                 "select length(string_agg(x, '')) from (ROWS) r",
                 "select rank() over (order by x) from (ROWS) r",

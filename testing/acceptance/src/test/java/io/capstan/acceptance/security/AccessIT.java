@@ -167,6 +167,15 @@ class AccessIT {
                 new Command.EvaluatedWrite(TAG, writes),
                 read(new RowsToRead.Keys(List.of(OWN))),
                 read(new RowsToRead.Page(KeyRange.ALL, Bytes.EMPTY, 1)),
+                read(
+                        new RowsToRead.Part(
+                                KeyRange.ALL,
+                                List.of(KeyRange.ALL),
+                                false,
+                                1,
+                                1,
+                                Bytes.EMPTY,
+                                false)),
                 read(new RowsToRead.Recheck(List.of(new KeyRead(OWN, HybridTime.ZERO)), List.of())),
                 new TransactionQuery.ListActivity(),
                 new TransactionQuery.RenewLocks(attempt, List.of(), false),

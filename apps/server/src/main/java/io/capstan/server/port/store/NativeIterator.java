@@ -3,6 +3,7 @@ package io.capstan.server.port.store;
 import static java.lang.foreign.ValueLayout.JAVA_BOOLEAN;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import io.capstan.core.Bytes;
 import io.capstan.server.port.PortFailure;
@@ -12,6 +13,9 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -35,6 +39,12 @@ final class NativeIterator implements AutoCloseable {
 
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     private static final long LENGTH_AT = Long.BYTES;
+
+    /// Up to this length, the checks of a bulk copy take longer than copying word by word.
+    private static final int MAX_BYTES_BY_WORDS = 256;
+
+    private static final VarHandle WORD =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private final RocksIterator rows;
 
@@ -101,8 +111,18 @@ final class NativeIterator implements AutoCloseable {
 
     private Bytes copy(long address) {
         byte[] bytes = new byte[(int) MEMORY.get(JAVA_LONG, cell.address() + LENGTH_AT)];
-        MemorySegment.copy(MEMORY, JAVA_BYTE, address, bytes, 0, bytes.length);
+        if (bytes.length >= Long.BYTES && bytes.length <= MAX_BYTES_BY_WORDS)
+            copyWords(address, bytes);
+        else MemorySegment.copy(MEMORY, JAVA_BYTE, address, bytes, 0, bytes.length);
         return Bytes.wrap(bytes);
+    }
+
+    /// The last word overlaps the one before it.
+    private static void copyWords(long address, byte[] bytes) {
+        int last = bytes.length - Long.BYTES;
+        for (int at = 0; at < last; at += Long.BYTES)
+            WORD.set(bytes, at, MEMORY.get(JAVA_LONG_UNALIGNED, address + at));
+        WORD.set(bytes, last, MEMORY.get(JAVA_LONG_UNALIGNED, address + last));
     }
 
     private static RuntimeException unchecked(Throwable failure) {

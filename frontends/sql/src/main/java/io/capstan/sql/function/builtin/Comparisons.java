@@ -2,9 +2,10 @@ package io.capstan.sql.function.builtin;
 
 import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.type.Texts;
 import io.capstan.sql.type.Values;
+import io.capstan.sql.type.number.Numerics;
 import java.util.List;
-import java.util.function.IntPredicate;
 
 /// The six comparison operators. Types that are missing here, such as `varchar`, reach one of them
 /// by an implicit cast.
@@ -31,27 +32,52 @@ final class Comparisons {
                     "anyarray",
                     "record");
 
+    /// The results of a comparison, as bits.
+    private static final int LESS = 1;
+
+    private static final int EQUAL = 2;
+    private static final int GREATER = 4;
+
     private Comparisons() {}
 
     static void register(FunctionRegistry registry) {
-        register(registry, "=", order -> order == 0);
-        register(registry, "<>", order -> order != 0);
-        register(registry, "<", order -> order < 0);
-        register(registry, "<=", order -> order <= 0);
-        register(registry, ">", order -> order > 0);
-        register(registry, ">=", order -> order >= 0);
+        register(registry, "=", EQUAL);
+        register(registry, "<>", LESS | GREATER);
+        register(registry, "<", LESS);
+        register(registry, "<=", LESS | EQUAL);
+        register(registry, ">", GREATER);
+        register(registry, ">=", GREATER | EQUAL);
         registry.scalar("=(xid, xid) bool", a -> a.int8(0) == a.int8(1));
     }
 
-    private static void register(FunctionRegistry registry, String symbol, IntPredicate holds) {
-        FunctionBody.Scalar body =
-                a -> holds.test(Values.compare(a.type(0), a.value(0), a.value(1)));
+    private static void register(FunctionRegistry registry, String symbol, int accepted) {
         for (String family : FAMILIES) {
             String[] types = family.split(" ", -1);
+            FunctionBody.Scalar body = body(types[0], accepted);
             for (String left : types) {
                 for (String right : types)
                     registry.scalar(symbol + "(" + left + ", " + right + ") bool", body);
             }
         }
+    }
+
+    /// The most common families need not look at their type for each row.
+    private static FunctionBody.Scalar body(String family, int accepted) {
+        return switch (family) {
+            case "int4", "date", "timestamp", "timestamptz" ->
+                    (FunctionBody.Binary)
+                            (a, b) -> isAmong(accepted, Long.compare((Long) a, (Long) b));
+            case "numeric" ->
+                    (FunctionBody.Binary)
+                            (a, b) -> isAmong(accepted, Numerics.compare((Number) a, (Number) b));
+            case "text" ->
+                    (FunctionBody.Binary)
+                            (a, b) -> isAmong(accepted, Texts.compare((String) a, (String) b));
+            default -> a -> isAmong(accepted, Values.compare(a.type(0), a.value(0), a.value(1)));
+        };
+    }
+
+    private static boolean isAmong(int accepted, int order) {
+        return (accepted & (order < 0 ? LESS : order == 0 ? EQUAL : GREATER)) != 0;
     }
 }

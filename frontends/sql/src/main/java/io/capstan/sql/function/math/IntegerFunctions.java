@@ -26,15 +26,15 @@ public final class IntegerFunctions {
     private static void registerMixed(FunctionRegistry registry, SqlType left, SqlType right) {
         SqlType result = left.length() > right.length() ? left : right;
         String types = "(" + left.name() + ", " + right.name() + ") " + result.name();
-        registry.scalar("+" + types, checked(result, Math::addExact));
-        registry.scalar("-" + types, checked(result, Math::subtractExact));
-        registry.scalar("*" + types, checked(result, Math::multiplyExact));
-        registry.scalar("/" + types, checked(result, (x, y) -> Math.divideExact(x, divisor(y))));
+        registry.binary("+" + types, binary(result, Math::addExact));
+        registry.binary("-" + types, binary(result, Math::subtractExact));
+        registry.binary("*" + types, binary(result, Math::multiplyExact));
+        registry.binary("/" + types, binary(result, (x, y) -> Math.divideExact(x, divisor(y))));
     }
 
     private static void registerUnmixed(FunctionRegistry registry, SqlType type) {
         FunctionRegistry typed = registry.forTypes(type.name());
-        typed.scalar("%(T, T) T", a -> a.int8(0) % divisor(a.int8(1)));
+        typed.binary("%(T, T) T", (x, y) -> (Long) x % divisor((Long) y));
         typed.scalar("+(T) T", a -> a.value(0));
         typed.scalar("-(T) T", checked(type, (x, _) -> Math.negateExact(x)));
         typed.scalar("abs(T) T", checked(type, (x, _) -> Math.absExact(x)));
@@ -62,15 +62,21 @@ public final class IntegerFunctions {
     }
 
     private static FunctionBody.Scalar checked(SqlType type, LongBinaryOperator operation) {
-        return a -> {
-            try {
-                long result = operation.applyAsLong(a.int8(0), a.int8(a.count() - 1));
-                if (result != wrap(type, result)) throw Integers.outOfRange(type.displayName());
-                return result;
-            } catch (ArithmeticException _) {
-                throw Integers.outOfRange(type.displayName());
-            }
-        };
+        return a -> apply(type, operation, a.int8(0), a.int8(a.count() - 1));
+    }
+
+    private static FunctionBody.Binary binary(SqlType type, LongBinaryOperator operation) {
+        return (x, y) -> apply(type, operation, (Long) x, (Long) y);
+    }
+
+    private static long apply(SqlType type, LongBinaryOperator operation, long x, long y) {
+        try {
+            long result = operation.applyAsLong(x, y);
+            if (result != wrap(type, result)) throw Integers.outOfRange(type.displayName());
+            return result;
+        } catch (ArithmeticException _) {
+            throw Integers.outOfRange(type.displayName());
+        }
     }
 
     private static long wrap(SqlType type, long value) {

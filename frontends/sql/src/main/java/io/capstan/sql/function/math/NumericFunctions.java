@@ -22,9 +22,12 @@ public final class NumericFunctions {
     private NumericFunctions() {}
 
     public static void register(FunctionRegistry registry) {
-        binary(registry, "+", Numerics::add);
-        binary(registry, "-", Numerics::subtract);
-        binary(registry, "*", Numerics::multiply);
+        registry.binary(
+                "+(numeric, numeric) numeric", (x, y) -> Numerics.add((Number) x, (Number) y));
+        registry.binary(
+                "-(numeric, numeric) numeric", (x, y) -> Numerics.subtract((Number) x, (Number) y));
+        registry.binary(
+                "*(numeric, numeric) numeric", (x, y) -> Numerics.multiply((Number) x, (Number) y));
         binary(registry, "/", Numerics::divide);
         binary(registry, "%", Numerics::remainder);
         binary(registry, "div", Numerics::divideToInteger);

@@ -111,6 +111,7 @@ public final class Numerics {
     }
 
     public static Number subtract(Number a, Number b) {
+        if (a instanceof BigDecimal x && b instanceof BigDecimal y) return check(x.subtract(y));
         return add(a, negate(b));
     }
 
