@@ -10,6 +10,11 @@ import java.util.stream.Collectors;
 /// each.
 public record Prefetch(Operator input, SlotList slots, List<BatchedScan> scans, int memorySlot)
         implements Operator {
+    /// Enough for several requests, which the shards' reader threads serve at once. Wide rows make
+    /// smaller batches.
+    private static final int MAX_ROWS = 2_048;
+
+    private static final long MAX_BYTES = 1 << 20;
     private static final int GROWTH = 4;
 
     @Override
@@ -24,8 +29,9 @@ public record Prefetch(Operator input, SlotList slots, List<BatchedScan> scans, 
             @Override
             public boolean next() {
                 if (position == batch.size()) {
-                    if (!batch.read(wantedRows)) return false;
-                    wantedRows = Math.min(ReadAheadBatches.MAX_ROWS, GROWTH * wantedRows);
+                    long maxBytes = Math.min(MAX_BYTES, execution.memory().freeBytes() / 16);
+                    if (!batch.read(wantedRows, maxBytes)) return false;
+                    wantedRows = Math.min(MAX_ROWS, GROWTH * wantedRows);
                     position = 0;
                     for (BatchedScan scan : scans) scan.announce(batch, execution);
                 }

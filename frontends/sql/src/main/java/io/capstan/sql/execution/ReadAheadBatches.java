@@ -32,13 +32,18 @@ final class ReadAheadBatches {
 
     /// Replaces the batch by the next one, and tells whether it has any rows.
     boolean read(int wantedRows) {
+        return read(Math.min(wantedRows, MAX_ROWS), Long.MAX_VALUE);
+    }
+
+    /// The batch has at least one row, and ends with the first that exceeds `maxBytes`.
+    boolean read(int maxRows, long maxBytes) {
         if (!rows.isEmpty()) {
             // The input expects to find its last row in the slots.
             load(rows.size() - 1);
         }
         rows.clear();
         memory.releaseAll();
-        while (!finished && rows.size() < Math.clamp(wantedRows, 1, MAX_ROWS)) {
+        while (!finished && (rows.isEmpty() || (rows.size() < maxRows && memory.reservedBytes() < maxBytes))) {
             finished = !input.next();
             if (!finished) {
                 rows.add(slots.save(execution));

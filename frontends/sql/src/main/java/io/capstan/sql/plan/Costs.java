@@ -6,15 +6,15 @@ final class Costs {
     static final double ROUND_TRIP = 100;
 
     /// A row or index entry that a shard reads and tests in a scan.
-    static final double SCANNED_ROW = 0.25;
+    static final double SCANNED_ROW = 0.5;
 
     /// Sending and decoding one of them, and each of its bytes that the query uses.
-    static final double RETURNED_ROW = 0.1;
+    static final double RETURNED_ROW = 0.2;
 
     static final double RETURNED_BYTE = 0.004;
 
     /// One key or range in a batch, or one row that an index entry points to.
-    static final double SEEK = 4;
+    static final double SEEK = 5;
 
     /// Putting a row into a hash table, and looking for one.
     static final double HASHED_ROW = 0.25;

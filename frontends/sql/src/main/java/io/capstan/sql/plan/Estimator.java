@@ -54,6 +54,10 @@ final class Estimator {
         return read;
     }
 
+    boolean isAnalyzed(Source.Stored source) {
+        return statistics(source.table()).analyzedMicros() != 0;
+    }
+
     double rows(Source.Stored source) {
         return (double) Math.max(1, statistics(source.table()).rows());
     }

@@ -124,8 +124,7 @@ final class TablePlanner {
     }
 
     private double allRows(double tableRows) {
-        boolean analyzed = planner.estimator().statistics(source.table()).analyzedMicros() != 0;
-        return analyzed ? tableRows : Math.max(tableRows, UNKNOWN_SCAN_ROWS);
+        return planner.estimator().isAnalyzed(source) ? tableRows : Math.max(tableRows, UNKNOWN_SCAN_ROWS);
     }
 
     private CandidatePlan lookup(IndexMatch match) {

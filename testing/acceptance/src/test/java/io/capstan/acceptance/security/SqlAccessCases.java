@@ -172,6 +172,15 @@ abstract class SqlAccessCases {
     }
 
     @Test
+    void statisticsAreShownOnlyToThoseWhoMayReadTheirTable() throws SQLException {
+        run(admin, "create table secret as select 1 n; create table own.open as select 2 n");
+        run(admin, "analyze secret, own.open");
+        String tables = "select string_agg(tablename, ',') from pg_stats where attname = 'n'";
+        assertThat(run(app, tables)).isEqualTo("open");
+        run(admin, "drop table secret, own.open");
+    }
+
+    @Test
     void usersSeeAndEndOnlyTheirOwnSessions() throws SQLException {
         assertThat(run(app, "show is_superuser")).isEqualTo("off");
         assertThat(run(app, "select max(query) from pg_stat_activity where usename = 'dba'"))

@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// A setting that only tunes PostgreSQL, and so changes no result there. It takes the values that
-/// PostgreSQL 15 takes, SHOW repeats them, and nothing else reads them.
+/// PostgreSQL 15 takes, SHOW repeats them, and only the planner reads a few.
 record TuningSetting(String sqlName, String initialValue, SettingType type)
         implements SettingDefinition {
     private static final int MAX = Integer.MAX_VALUE;
+    private static final List<String> PLANNER_METHODS = List.of("enable_hashjoin", "enable_mergejoin", "enable_nestloop", "enable_seqscan");
 
     static List<TuningSetting> all() {
         return Stream.of(switches(), planner(), resources(), durability(), maintenance(), network())
@@ -26,7 +27,7 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
 
     @Override
     public String description() {
-        return "No effect: it only tunes PostgreSQL.";
+        return PLANNER_METHODS.contains(sqlName) ? "Lets the planner choose this method when another would work too." : "No effect: it only tunes PostgreSQL.";
     }
 
     @Override
