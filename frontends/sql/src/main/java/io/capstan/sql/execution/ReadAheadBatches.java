@@ -43,7 +43,9 @@ final class ReadAheadBatches {
         }
         rows.clear();
         memory.releaseAll();
-        while (!finished && (rows.isEmpty() || (rows.size() < maxRows && memory.reservedBytes() < maxBytes))) {
+        while (!finished
+                && (rows.isEmpty()
+                        || (rows.size() < maxRows && memory.reservedBytes() < maxBytes))) {
             finished = !input.next();
             if (!finished) {
                 rows.add(slots.save(execution));

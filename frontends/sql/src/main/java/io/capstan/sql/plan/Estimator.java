@@ -24,7 +24,11 @@ final class Estimator {
     private static final int COMPUTED_BYTES = 8;
 
     /// A column of a stored table. `statistics` is null until it is analyzed.
-    record KnownColumn(SlotValue value, double distinct, @Nullable ColumnStatistics statistics) {
+    record KnownColumn(
+            BaseTable table,
+            SlotValue value,
+            double distinct,
+            @Nullable ColumnStatistics statistics) {
         double presentFraction() {
             return statistics == null ? 1 : 1 - statistics.nullFraction();
         }
@@ -76,7 +80,7 @@ final class Estimator {
                 isUnique(source.table(), position)
                         ? rows
                         : statistics == null ? guess : statistics.distinctAmong(rows);
-        return new KnownColumn(value, Math.min(rows, distinct), statistics);
+        return new KnownColumn(source.table(), value, Math.min(rows, distinct), statistics);
     }
 
     private static boolean isUnique(BaseTable table, int position) {

@@ -207,7 +207,8 @@ final class JoinMethods {
     /// The plan that takes over if a hash table turns out too large: one whose index serves a key.
     private @Nullable CandidatePlan indexed(JoinStep step, JoinGraph.Node node) {
         if (node.source() instanceof Source.Stored table && planner.estimator().isAnalyzed(table)) {
-            Estimate whole = step.right().cheapest().estimate().withRows(planner.estimator().rows(table));
+            Estimate whole =
+                    step.right().cheapest().estimate().withRows(planner.estimator().rows(table));
             if (Costs.fits(whole, planner.memoryBytes())) return null;
         }
         CandidatePlan repeated = pass(step, node, Goal.Passes.JOINED);

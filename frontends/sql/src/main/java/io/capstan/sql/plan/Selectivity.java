@@ -168,7 +168,10 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
         SlotValue column = Expressions.references(List.of(condition)).getFirst();
         Distribution distribution = distribution(column, column.type());
         if (distribution == null) return guess;
-        return trial.matches(condition, column.slot(), distribution.samples())
+        return trial.matches(
+                        condition,
+                        Objects.requireNonNull(estimator.column(column)),
+                        distribution.samples())
                 .map(matches -> distribution.shareOf(matches, guess))
                 .orElse(guess);
     }

@@ -124,7 +124,9 @@ final class TablePlanner {
     }
 
     private double allRows(double tableRows) {
-        return planner.estimator().isAnalyzed(source) ? tableRows : Math.max(tableRows, UNKNOWN_SCAN_ROWS);
+        return planner.estimator().isAnalyzed(source)
+                ? tableRows
+                : Math.max(tableRows, UNKNOWN_SCAN_ROWS);
     }
 
     private CandidatePlan lookup(IndexMatch match) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.plan;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Subquery;
@@ -35,12 +36,15 @@ final class TrialEvaluation {
                 : Optional.empty();
     }
 
-    /// For which of these values of its only slot the condition holds. Empty if it fails for one.
-    Optional<BitSet> matches(Expression condition, int slot, List<@Nullable Object> values) {
+    /// For which of these values of its only column the condition holds. Empty if it fails for one,
+    /// or if the user may not read the table: the time that a condition takes could betray a value.
+    Optional<BitSet> matches(
+            Expression condition, Estimator.KnownColumn column, List<@Nullable Object> values) {
         return attempt(execution -> {
+            execution.context().require(Privilege.READ, column.table());
             var matches = new BitSet();
             for (int i = 0; i < values.size(); i++) {
-                execution.set(slot, values.get(i));
+                execution.set(column.value().slot(), values.get(i));
                 matches.set(i, condition.holds(execution));
             }
             return Optional.of(matches);

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 record TuningSetting(String sqlName, String initialValue, SettingType type)
         implements SettingDefinition {
     private static final int MAX = Integer.MAX_VALUE;
-    private static final List<String> PLANNER_METHODS = List.of("enable_hashjoin", "enable_mergejoin", "enable_nestloop", "enable_seqscan");
+    private static final List<String> PLANNER_METHODS =
+            List.of("enable_hashjoin", "enable_mergejoin", "enable_nestloop", "enable_seqscan");
 
     static List<TuningSetting> all() {
         return Stream.of(switches(), planner(), resources(), durability(), maintenance(), network())
@@ -27,7 +28,9 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
 
     @Override
     public String description() {
-        return PLANNER_METHODS.contains(sqlName) ? "Lets the planner choose this method when another would work too." : "No effect: it only tunes PostgreSQL.";
+        return PLANNER_METHODS.contains(sqlName)
+                ? "Lets the planner choose this method when another would work too."
+                : "No effect: it only tunes PostgreSQL.";
     }
 
     @Override
