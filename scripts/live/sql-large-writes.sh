@@ -18,8 +18,8 @@ expect() { # WANTED COMMAND...
     said "$got, in $((SECONDS - started)) s; n1 worked for $((($(ticks) - ticks) / $(getconf CLK_TCK))) s"
 }
 
-await_quarter() { # PROCESS
-    while sql -c "select from big where id = $((rows / 4)) for share nowait" >/dev/null 2>&1; do
+await_a_tenth() { # PROCESS
+    while sql -c "select from big where id = $((rows / 10)) for share nowait" >/dev/null 2>&1; do
         kill -0 "$1" && sleep 0.5 || fail "the statement has ended too early"
     done
 }
@@ -43,7 +43,7 @@ copy() { seq "$rows" | awk '{ print $1 "\t0\trow number " $1 }' | sql -c 'copy b
 read_both_ends() {
     while [ ! -e "$work/stop" ]; do
         echo "select count(distinct n % 1000) from big where id in (1, $rows);"
-        sleep 0.1
+        sleep 0.2
     done | sql -q -c '\timing on' -f - >"$work/reads" 2>&1
 }
 
@@ -59,7 +59,7 @@ read_both_ends &
 reader=$!
 expect "UPDATE $rows" sql -c 'update big set n = n + 1' &
 statement=$!
-await_quarter $statement
+await_a_tenth $statement
 expect "UPDATE 1" sql -c "update other set n = 7 where id = 0"
 expect "1001 UPDATE 1" sql -c 'update big set n = n + 1000 where id = 1 returning n'
 wait $statement
@@ -71,7 +71,7 @@ said "$(grep '^Time' "$work/reads" | sort -nk2 | awk '{ ms[NR] = $2 } END { prin
 expect "$rows|$((rows + 1000))" sql -c 'select count(*), sum(n) from big'
 
 sql -c 'delete from big' >/dev/null 2>&1 &
-await_quarter $!
+await_a_tenth $!
 restart
 expect 1001 sql -c 'select n from big where id = 1 for update'
 expect "$rows|$((rows + 1000))" sql -c 'select count(*), sum(n) from big'
@@ -88,4 +88,21 @@ follow >/dev/null
 expect 1000 sql "${small[@]}" -c begin -c 'update big set n = 5 where id <= 1000' -c '\! sleep 12' -c commit \
     -c 'select count(*) from big where id <= 2000 and n = 5'
 expect 1000 follow
+
+# A cancelled statement leaves nothing, and three phases are refused.
+small+=(-v ON_ERROR_STOP=0 -v VERBOSITY=sqlstate)
+expect "ERROR: 57014 5" sql "${small[@]}" -c 'set statement_timeout = 1000' \
+    -c 'update big set n = 6 where id <= 1000 and pg_sleep(0.002) is not null' -c 'select n from big where id = 1 for update'
+expect "ERROR: 0A000 5" sql "${small[@]}" -c begin -c 'update big set n = 6 where id <= 1000' -c "set local capstan.commit = '3pc'" \
+    -c commit -c 'select n from big where id = 1'
+
+# Checks and actions of a foreign key go to temporary files. The children lie in hashed shards.
+sql -q -c 'create table parents (id int primary key)' \
+    -c 'create table children (id int primary key, parent int references parents on delete cascade deferrable) with (shards = 3)'
+children=(-c "set capstan.statement_memory = '256kB'" -c begin -c 'set constraints all deferred'
+    -c 'insert into children select n, n from generate_series(1, 3000) n')
+expect "ERROR: 23503" sql "${small[@]}" "${children[@]}" -c 'insert into parents select id from children where id < 3000' -c commit
+expect "3000 10" sql "${small[@]}" "${children[@]}" -c 'insert into parents select id from children' -c commit \
+    -c 'select count(*) from parents' -c 'delete from parents where id > 10' -c 'select count(*) from children'
+await_no_transaction
 ! grep -l OutOfMemoryError "$work"/n*.log || fail "a node ran out of memory"

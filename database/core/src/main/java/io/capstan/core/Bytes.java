@@ -19,6 +19,8 @@ import javax.crypto.Mac;
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
+    private static final int HASH_FACTOR = 0x01000193;
+
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG =
@@ -204,11 +206,12 @@ public final class Bytes implements Comparable<Bytes> {
                         that.offset + that.length);
     }
 
+    /// With the usual factor of 31, a million consecutive integer keys have only 20,000 hashes.
     @Override
     public int hashCode() {
         if (hash == 0) {
             int sum = 1;
-            for (int i = offset; i < offset + length; i++) sum = 31 * sum + array[i];
+            for (int i = offset; i < offset + length; i++) sum = HASH_FACTOR * sum + array[i];
             hash = sum;
         }
         return hash;

@@ -39,7 +39,21 @@ public final class KeyCover {
         return contains(range.from()) || (next != null && range.contains(next));
     }
 
-    public void add(Bytes key) {
+    /// Ascending keys cost a comparison each.
+    public void addAll(List<Bytes> keys) {
+        for (int first = 0, last = 0; first < keys.size(); first = ++last) {
+            while (last + 1 < keys.size() && continuesRange(keys.get(last), keys.get(last + 1)))
+                last++;
+            add(keys.get(first));
+            if (last > first) add(new KeyRange(keys.get(first), keys.get(last).concat(ZERO)));
+        }
+    }
+
+    private static boolean continuesRange(Bytes key, Bytes next) {
+        return commonBytes(key, next) >= SHARED_PREFIX_BYTES && key.compareTo(next) <= 0;
+    }
+
+    private void add(Bytes key) {
         if (contains(key)) return;
         Bytes before = ranges.floorKey(key);
         Bytes after = ranges.higherKey(key);

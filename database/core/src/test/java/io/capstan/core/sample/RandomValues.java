@@ -31,6 +31,7 @@ import io.capstan.core.time.LatestWrites;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.transaction.NumberRanges;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
@@ -75,6 +76,9 @@ public final class RandomValues {
         generators.put(TableId.class, r -> new TableId(r.nextLong()));
         generators.put(TraceContext.class, RandomValues::trace);
         generators.put(KeyRange.class, RandomValues::range);
+        generators.put(
+                NumberRanges.class,
+                r -> NumberRanges.NONE.with(number(r), number(r)).with(number(r), number(r)));
         generators.put(FeedPoll.class, new RandomFeeds(this)::poll);
         generators.put(FeedPage.class, new RandomFeeds(this)::page);
         generators.put(SessionToken.class, this::token);

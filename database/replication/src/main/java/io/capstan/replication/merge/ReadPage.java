@@ -6,6 +6,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +25,14 @@ public record ReadPage(List<VersionedRow> rows, Bytes continuation) {
     public long digest() {
         long digest = 0x9e3779b97f4a7c15L;
         for (VersionedRow row : rows) {
-            digest = mix(digest, row.key().hashCode());
+            digest = mix(digest, hashOf(row.key()));
             for (var version : row.versions()) {
                 digest = mix(digest, version.dot().hashCode());
                 digest = mix(digest, version.stamp().value());
                 digest = mix(digest, version.requestId().hashCode());
             }
         }
-        return mix(digest, continuation.hashCode());
+        return mix(digest, hashOf(continuation));
     }
 
     private static long mix(long digest, long more) {
@@ -83,5 +84,10 @@ public record ReadPage(List<VersionedRow> rows, Bytes continuation) {
             if (query instanceof Query.Get) return compare(key, more) < 0;
             return partitioning.routingKey(key).compareTo(more) <= 0;
         }
+    }
+
+    /// Replicas of all releases compare it, so it must not follow [Bytes#hashCode].
+    private static int hashOf(Bytes key) {
+        return Arrays.hashCode(key.toArray());
     }
 }

@@ -31,6 +31,10 @@ final class PointInTimeView implements RowView {
     /// continuing.
     private static final int WALK = 8;
 
+    /// After skipping this many later versions, a scan shows rows that did not exist yet as
+    /// deleted. So its page ends, although a large commit may have added millions.
+    private static final int MAX_UNCOUNTED = 4_096;
+
     private static final byte DELETED = 0;
     private static final byte PRESENT = 1;
 
@@ -135,6 +139,55 @@ final class PointInTimeView implements RowView {
         Bytes until = StoreKeys.afterVersions(span.section(), routingKey);
         try (KvStore.Cursor cursor = store.scanVersions(from, until)) {
             return cursor.next() ? row(routingKey, cursor) : Optional.empty();
+        }
+    }
+
+    /// Gets many rows, one after the other. Where their keys ascend closely, as in a large
+    /// statement, it walks from each to the next. That saves a seek, and leaves the cache to other
+    /// readers.
+    final class KeyWalk implements TransactionReader.RowGetter {
+        private final RowCursor walk = new RowCursor();
+
+        /// The key that was asked last, if the walk stands on the first row from there on.
+        private @Nullable Bytes reached;
+
+        private boolean isOnRow;
+
+        /// After a walk has not reached its key, so many keys are looked up; twice as many each
+        /// time.
+        private int lookupsLeft;
+
+        private int lookupsAfterMiss = 1;
+
+        @Override
+        public Optional<Row> get(Bytes key) {
+            Bytes routingKey = partitioning.routingKey(key);
+            if (lookupsLeft-- > 0 || !span.range().contains(routingKey) || !walkTo(routingKey))
+                return PointInTimeView.this.get(key);
+            return isOnRow && walk.routingKey.equals(routingKey)
+                    ? unlessExpired(walk.row, times.liveAt())
+                    : Optional.empty();
+        }
+
+        private boolean walkTo(Bytes routingKey) {
+            if (reached == null) isOnRow = walk.seek(routingKey);
+            boolean ascends = reached == null || reached.compareTo(routingKey) <= 0;
+            for (int steps = 0; ascends && steps < WALK && isBefore(routingKey); steps++)
+                isOnRow = walk.next();
+            reached = ascends && !isBefore(routingKey) ? routingKey : null;
+            if (reached != null) return true;
+            lookupsLeft = lookupsAfterMiss;
+            lookupsAfterMiss *= 2;
+            return false;
+        }
+
+        private boolean isBefore(Bytes routingKey) {
+            return isOnRow && walk.routingKey.compareTo(routingKey) < 0;
+        }
+
+        @Override
+        public void close() {
+            walk.close();
         }
     }
 
@@ -263,10 +316,16 @@ final class PointInTimeView implements RowView {
     /// Walks over the rows of the store, one step for each row.
     private final class StoredRowCursor implements AutoCloseable {
         private KvStore.@Nullable Cursor cursor;
+        private int laterVersions;
+
+        /// The cursor is on the next row already.
+        private boolean isAhead;
+
         private Bytes routingKey = Bytes.EMPTY;
         private Optional<Row> row = Optional.empty();
 
         boolean seek(Bytes from) {
+            isAhead = false;
             return open(span.from(from)) && find();
         }
 
@@ -279,13 +338,24 @@ final class PointInTimeView implements RowView {
 
         /// Moves to the next row that has a version at the view's time.
         boolean next() {
-            return skipVersions() && find();
+            boolean hasMore = isAhead || skipVersions();
+            isAhead = false;
+            return hasMore && find();
         }
 
         private boolean find() {
             KvStore.Cursor at = cursor;
             if (at == null) return false;
-            while (StoreKeys.stamp(at.key()).value() > asOf.value()) if (!at.next()) return false;
+            while (StoreKeys.stamp(at.key()).value() > asOf.value()) {
+                Bytes later = at.key();
+                if (!at.next()) return false;
+                if (++laterVersions > MAX_UNCOUNTED && !StoreKeys.sameRow(later, at.key())) {
+                    routingKey = StoreKeys.routingKey(later);
+                    row = Optional.empty();
+                    isAhead = true;
+                    return true;
+                }
+            }
             routingKey = StoreKeys.routingKey(at.key());
             row = row(routingKey, at);
             return true;

@@ -14,6 +14,7 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -102,20 +103,24 @@ public final class StagedParts {
         StagedPart part =
                 parts.computeIfAbsent(attempt.transaction(), _ -> new StagedPart(attempt, section));
         Set<Bytes> written = new LinkedHashSet<>();
+        List<Bytes> routingKeys = new ArrayList<>();
         Iterator<Long> number = numbers.iterator();
         for (Mutation write : set.writes()) {
             Bytes routingKey = partitioning.routingKey(write.key());
             part.rows.addWrite(rowRecords, routingKey, number.next(), write);
-            part.writtenKeys.add(routingKey);
+            routingKeys.add(routingKey);
             written.add(write.key());
             history.add(routingKey);
         }
+        part.writtenKeys.addAll(routingKeys);
+        routingKeys.clear();
         for (KeyRead read : set.keyReads()) {
             if (written.contains(read.key())) continue;
             Bytes routingKey = partitioning.routingKey(read.key());
             part.rows.addRead(rowRecords, routingKey);
-            part.readKeys.add(routingKey);
+            routingKeys.add(routingKey);
         }
+        part.readKeys.addAll(routingKeys);
         for (PageRead page : set.pageReads()) part.pages.add(page.routingKeys());
         part.writes += set.writes().size();
         save(part);

@@ -20,6 +20,9 @@ public final class TransactionReader {
     /// The rows of a page, and what a commit needs to check them.
     public record ScannedPage(List<Row> rows, PageRead read) {}
 
+    /// Fewer keys are read one by one, through the cache.
+    private static final int MIN_WALKED_KEYS = 128;
+
     private final PointInTimeView view;
     private final Partitioning partitioning;
 
@@ -28,13 +31,21 @@ public final class TransactionReader {
         this.partitioning = partitioning;
     }
 
+    /// Gets rows, best in the order of their keys.
+    public interface RowGetter extends AutoCloseable {
+        Optional<Row> get(Bytes key);
+
+        @Override
+        default void close() {}
+    }
+
     public Optional<Row> get(Bytes key) {
         return view.get(key);
     }
 
-    /// [HybridTime#ZERO] if there is no row.
-    public HybridTime version(Bytes key) {
-        return view.get(key).map(Row::version).orElse(HybridTime.ZERO);
+    /// For about so many keys.
+    public RowGetter getter(int keys) {
+        return keys < MIN_WALKED_KEYS ? this::get : view.new KeyWalk();
     }
 
     /// Reads a page, which ends at the routing key `shardEnd` at the latest.
@@ -52,9 +63,13 @@ public final class TransactionReader {
 
     /// Describes the first of these reads that would return something else now.
     public Optional<String> firstChange(List<KeyRead> keys, List<PageRead> pages) {
-        for (KeyRead read : keys)
-            if (!version(read.key()).equals(read.version()))
-                return Optional.of("key " + read.key());
+        try (RowGetter rows = getter(keys.size())) {
+            for (KeyRead read : keys)
+                if (!rows.get(read.key())
+                        .map(Row::version)
+                        .orElse(HybridTime.ZERO)
+                        .equals(read.version())) return Optional.of("key " + read.key());
+        }
         for (PageRead page : pages)
             if (hasChanged(page)) return Optional.of("the range " + page.keys());
         return Optional.empty();

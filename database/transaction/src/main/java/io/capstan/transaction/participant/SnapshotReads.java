@@ -169,12 +169,14 @@ final class SnapshotReads {
             List<Row> rows = new ArrayList<>();
             List<KeyRead> reads = new ArrayList<>();
             long bytes = 0;
-            while (reads.size() < keys.size() && bytes < Query.MAX_BYTES) {
-                Bytes key = keys.get(reads.size());
-                Optional<Row> row = reader.get(key);
-                row.ifPresent(rows::add);
-                reads.add(new KeyRead(key, row.map(Row::version).orElse(HybridTime.ZERO)));
-                bytes += key.length() + row.map(found -> found.value().length()).orElse(0);
+            try (TransactionReader.RowGetter getter = reader.getter(keys.size())) {
+                while (reads.size() < keys.size() && bytes < Query.MAX_BYTES) {
+                    Bytes key = keys.get(reads.size());
+                    Optional<Row> row = getter.get(key);
+                    row.ifPresent(rows::add);
+                    reads.add(new KeyRead(key, row.map(Row::version).orElse(HybridTime.ZERO)));
+                    bytes += key.length() + row.map(found -> found.value().length()).orElse(0);
+                }
             }
             return answer(
                     rows,

@@ -107,6 +107,7 @@ final class StagingParts {
         all.sort(
                 Comparator.comparing(NumberedWrite::routingKey)
                         .thenComparingLong(NumberedWrite::number));
+        noteStaged(table, all);
         NumberedWrite previous = null;
         for (NumberedWrite each : all) {
             boolean isNewRow = previous == null || !previous.routingKey().equals(each.routingKey());
@@ -116,18 +117,22 @@ final class StagingParts {
             Part part = partFor(table, 1, (long) key.length() + ReadWriteSet.bytes(each.write()));
             part.rows.add(each.write());
             part.numbers.add(each.number());
-            noteStaged(table, each);
+
             HybridTime version = table.versions.remove(key);
             if (version != null) part.rows.add(new KeyRead(key, version));
             else if (isNewRow) part.unread.add(key);
         }
     }
 
-    private void noteStaged(TableBuffer table, NumberedWrite write) {
-        if (write.number() == Staging.LOCK_NUMBER) return;
+    private void noteStaged(TableBuffer table, List<NumberedWrite> writes) {
+        List<Bytes> shown = new ArrayList<>();
+        List<Bytes> hidden = new ArrayList<>();
+        for (NumberedWrite each : writes)
+            if (each.number() != Staging.LOCK_NUMBER)
+                (buffer.numbers.isHidden(each.number()) ? hidden : shown).add(each.routingKey());
         if (table.staged == null) table.staged = new StagedKeys();
-        (buffer.numbers.isHidden(write.number()) ? table.staged.hidden : table.staged.shown)
-                .add(write.routingKey());
+        table.staged.shown.addAll(shown);
+        table.staged.hidden.addAll(hidden);
     }
 
     private void takeReads(TableBuffer table, int keptReads) {

@@ -45,7 +45,7 @@ final class TableBuffer {
     /// How many of `locked` are older than the latest savepoint.
     int locksBeforeSavepoint;
 
-    /// Null until writes to this table are staged.
+    /// Null until the transaction stages.
     @Nullable StagedKeys staged;
 
     TableBuffer(TableEntry table) {

@@ -96,6 +96,11 @@ final class TransactionReads {
         return options.isolation() == Isolation.READ_COMMITTED;
     }
 
+    /// Then a lock need not find out whether its rows differ from those of the snapshot.
+    private boolean keepsStatementSnapshot() {
+        return isReadCommitted() && hasStatements;
+    }
+
     void beginStatement() {
         if (isReadCommitted() && options.staleness().isZero()) snapshot = HybridTime.ZERO;
         publishSnapshot();
@@ -243,7 +248,7 @@ final class TransactionReads {
                                 newest,
                                 locking.get().mode(),
                                 locking.get().policy(),
-                                snapshot)
+                                keepsStatementSnapshot() ? HybridTime.ZERO : snapshot)
                         : requests.read(
                                 id,
                                 new TransactionQuery.Read(
@@ -259,8 +264,7 @@ final class TransactionReads {
                             buffer.hasReads()
                                     || (locking.isPresent() && read.positions().size() > 1);
                     remember.accept(read);
-                    if (keepsSnapshot && isReadCommitted() && hasStatements)
-                        return AsyncResult.of(read);
+                    if (keepsSnapshot && keepsStatementSnapshot()) return AsyncResult.of(read);
                     if (keepsSnapshot && !read.changed()) return AsyncResult.of(read);
                     snapshot = done.stamp();
                     snapshotUsedCommitWait = waits;
