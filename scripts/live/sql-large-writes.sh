@@ -97,7 +97,7 @@ expect "ERROR: 0A000 5" sql "${small[@]}" -c begin -c 'update big set n = 6 wher
     -c commit -c 'select n from big where id = 1'
 
 # Checks and actions of a foreign key go to temporary files. The children lie in hashed shards.
-sql -q -c 'create table parents (id int primary key)' \
+sql -q -c "set client_min_messages = warning" -c 'create table parents (id int primary key)' \
     -c 'create table children (id int primary key, parent int references parents on delete cascade deferrable) with (shards = 3)'
 children=(-c "set capstan.statement_memory = '256kB'" -c begin -c 'set constraints all deferred'
     -c 'insert into children select n, n from generate_series(1, 3000) n')

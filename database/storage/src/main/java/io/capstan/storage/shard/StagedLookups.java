@@ -76,6 +76,7 @@ public final class StagedLookups {
 
     /// What a plain write has to wait for.
     public Optional<Reserved> blockerOf(Command write) {
+        if (parts.isEmpty()) return Optional.empty();
         return reserved(writtenKeys(write), LockMode.EXCLUSIVE, null)
                 .or(() -> reserved(write.keys(), LockMode.SHARED, null));
     }
