@@ -98,8 +98,7 @@ final class RaftSchema {
                     "raft.retained_entries",
                     RangeType.count("entries", 16, 10 * MILLION),
                     (long) DEFAULTS.retainedEntries(),
-                    "The number of applied entries that stay in the log for followers that lag"
-                            + " behind.");
+                    "The number of applied entries that stay in the log for followers that lag behind; for one that is down, about 32 MiB of them at most.");
 
     static final Setting<Long> PROMOTION_LAG =
             Setting.of(

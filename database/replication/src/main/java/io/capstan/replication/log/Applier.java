@@ -39,6 +39,7 @@ public final class Applier {
     private final LogState state;
     private final ReadEvidence readEvidence;
     private final LongSupplier retainAfter;
+    private final RetainedBytes retainedBytes = new RetainedBytes();
     private long fetching;
     private HybridTime submittedStamp = HybridTime.ZERO;
 
@@ -90,6 +91,7 @@ public final class Applier {
             }
             case CONFIGURATION -> submitConfiguration(at, entry);
         }
+        retainedBytes.add(entry);
         state.submitted = entry.index();
         submittedStamp = entry.stamp();
     }
@@ -171,7 +173,10 @@ public final class Applier {
         int retained = Math.max(1, state.options.retainedEntries());
         long unneeded = Math.max(state.applied - retained, full ? heldByAll() : 0);
         long upTo = Math.min(unneeded, retainAfter.getAsLong());
-        if (upTo - state.log.previousIndex() <= (full ? 0 : retained / 4)) return;
+        long tooLarge = retainedBytes.lastBeyond();
+        if (tooLarge > Math.max(upTo, state.log.previousIndex())
+                && tooLarge <= Math.min(state.applied, retainAfter.getAsLong())) upTo = tooLarge;
+        else if (upTo - state.log.previousIndex() <= (full ? 0 : retained / 4)) return;
         state.mark(LogMark.LOG_COMPACTED);
         state.log.compact(upTo);
         state.persistLog(new LogRecord.Compact(upTo));

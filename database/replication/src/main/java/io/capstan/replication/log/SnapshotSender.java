@@ -156,17 +156,19 @@ public final class SnapshotSender {
     }
 
     /// The log must retain the entries after this index for the members that are receiving a
-    /// snapshot, or the entries that were appended meanwhile.
+    /// snapshot, or the entries that were appended meanwhile. A member that answers also keeps its
+    /// usual number of entries, however large they are.
     public long retainAfter() {
         long keep = Long.MAX_VALUE;
         if (!(state.role instanceof Leader leader)) return keep;
         for (Progress peer : leader.peers) {
             SnapshotStream stream = peer.stream;
-            if (peer.match() >= state.applied - state.options.retainedEntries())
-                peer.catchesUp = false;
+            boolean isClose = peer.match() >= state.applied - state.options.retainedEntries();
+            if (isClose) peer.catchesUp = false;
             if (!isResponding(peer)) continue;
             if (stream != null && stream.begun) keep = Math.min(keep, stream.index);
-            else if (stream == null && peer.catchesUp) keep = Math.min(keep, peer.match());
+            else if (stream == null && (peer.catchesUp || isClose))
+                keep = Math.min(keep, peer.match());
         }
         long most = (long) RETENTION_FACTOR * state.options.retainedEntries();
         return Math.max(keep, state.applied - most);
