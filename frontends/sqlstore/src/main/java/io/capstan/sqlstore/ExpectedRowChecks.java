@@ -11,6 +11,7 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,7 @@ final class ExpectedRowChecks {
     /// Earlier expectations were only conditions of their reads, so the commit does not check them.
     /// With `mayGuess`, the caller repeats the transaction after a conflict.
     void requireAtCommit(boolean mayGuess) {
+        if (pending.isEmpty()) return;
         commitsWithoutRead |= mayGuess && proofs.isEmpty();
         if (commitsWithoutRead) pending.forEach(this::recall);
         List<Expected> all = List.copyOf(pending);
@@ -163,9 +165,13 @@ final class ExpectedRowChecks {
     }
 
     private static List<Expected> removeAllIn(String keyspace, List<Expected> from) {
-        List<Expected> removed = new ArrayList<>(from);
-        removed.removeIf(expected -> !expected.keyspace().equals(keyspace));
-        from.removeAll(removed);
+        List<Expected> removed = new ArrayList<>(from.size());
+        for (Iterator<Expected> each = from.iterator(); each.hasNext(); ) {
+            Expected expected = each.next();
+            if (!expected.keyspace().equals(keyspace)) continue;
+            removed.add(expected);
+            each.remove();
+        }
         return removed;
     }
 

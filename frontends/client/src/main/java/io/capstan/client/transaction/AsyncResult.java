@@ -74,7 +74,20 @@ public final class AsyncResult<T> {
     }
 
     public <U> AsyncResult<U> map(Function<T, U> next) {
-        return then(found -> of(next.apply(found)));
+        AsyncResult<U> result = new AsyncResult<>();
+        whenDone(found -> result.completeWith(next, found), result::fail);
+        return result;
+    }
+
+    private <I> void completeWith(Function<I, T> step, I input) {
+        T result;
+        try {
+            result = step.apply(input);
+        } catch (TransactionFailure e) {
+            fail(e);
+            return;
+        }
+        complete(result);
     }
 
     /// This result, but not before `other` has ended too. Its failure counts only if this has none.
