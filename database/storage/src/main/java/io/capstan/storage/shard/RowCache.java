@@ -28,23 +28,7 @@ public final class RowCache {
     /// The newest version of one row, or the information that there is none.
     record CachedRow(Optional<Row> row) {}
 
-    private record RowKey(long state, Bytes routingKey) {
-        /// The usual factor of 31 gives a million consecutive integers a quarter as many hashes.
-        @Override
-        public int hashCode() {
-            int hash = Long.hashCode(state);
-            for (int i = 0; i < routingKey.length(); i++)
-                hash = 16_777_619 * hash + routingKey.at(i);
-            return hash;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof RowKey key
-                    && state == key.state
-                    && routingKey.equals(key.routingKey);
-        }
-    }
+    private record RowKey(long state, Bytes routingKey) {}
 
     private final LinkedHashMap<RowKey, CachedRow> rows = new LinkedHashMap<>(16, 0.75f, true);
     private final long maxBytes;
