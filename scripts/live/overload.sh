@@ -12,7 +12,7 @@ refused() { # WORDS COMMAND...
 }
 
 useful() { # USER: the puts per second that succeed of 400, in the last seconds
-    on 1 bench rate --table orders --user "$1" --connections 1 --keys 1000 --deadline 5s --json 400x2s 400x3s |
+    on 1 bench rate --table orders --user "$1" --connections 1 --keys 1000 --deadline 30s --json 400x3s 400x5s |
         tee "$work/bench" | sed -n '$s/.*"useful":\([0-9]*\).*/\1/p'
 }
 
@@ -37,12 +37,16 @@ refused CAP-1903 limit remove --for-user ann --table orders --user ann
 on 2 limit list | grep -qE '^orders +ann +100$' || fail "the limit is not listed"
 
 # Status keeps refusals for a few seconds only, so it is asked during the load.
-useful ann >"$work/useful" &
+CAPSTAN_DIRECT=off "$capstan" bench rate --table orders --user ann --connections 1 --keys 1000 --deadline 30s 200x120s \
+    --server "127.0.0.1:${native[1]}" >/dev/null &
+load=$!
+background+=" $load"
 until on 1 status | grep "refuses .* user 'ann' on table 'orders' is over its limit"; do
-    kill -0 $! 2>/dev/null || fail "status does not name the limit"
+    kill -0 "$load" 2>/dev/null || fail "status does not name the limit"
 done
-wait $!
-limited=$(<"$work/useful")
+kill "$load"
+wait "$load" || true
+limited=$(useful ann)
 [ "$limited" -ge 80 ] && [ "$limited" -le 120 ] || fail "ann wrote $limited rows a second: $(cat "$work/bench")"
 grep -q CAP-1114 "$work/bench" || fail "ann got no CAP-1114: $(cat "$work/bench")"
 [ "$(metric 1 'capstan_admission_shed_total{cause="rate_limit"}')" -gt 0 ] || fail "no refusal was counted"
