@@ -3,7 +3,6 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.store.Suspension;
 import io.capstan.sql.store.WaitLimit;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement has read and locked on the event loop, in order. When the statement is run
-/// again after a [Suspension] it gets the same answers, so all its passes together do what one run
+/// again after a `Suspension` it gets the same answers, so all its passes together do what one run
 /// on a thread does.
 ///
 /// Asking the store again would not do. `UPDATE t ... WHERE email = 'a'` finds row 7, waits for its
