@@ -33,6 +33,9 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private static final ThreadLocal<Requester> REQUESTER =
             ThreadLocal.withInitial(() -> Requester.FOREGROUND);
 
+    private static final ThreadLocal<SessionSocket> THREAD_SOCKET =
+            ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
+
     private final NodeMemory memory;
     private final Engine engine;
     private final LocalNode node;
@@ -97,7 +100,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     }
 
     private static TraceContext trace() {
-        return SessionSocket.current().map(SessionSocket::trace).orElse(TraceContext.NONE);
+        return SessionSocket.current().orElseGet(THREAD_SOCKET::get).trace();
     }
 
     @Override
@@ -108,8 +111,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     @Override
     public SqlSession open(
             OpenSessionRequest request, Caller caller, SqlClient sqlClient, SessionSocket socket) {
-        // Such a session, of a saga, stays on this thread.
-        if (SessionSocket.current().isEmpty()) REQUESTER.set(new Requester(request.user(), false));
+        // Such a session, of a saga or the console, stays on this thread.
+        if (SessionSocket.current().isEmpty()) {
+            REQUESTER.set(new Requester(request.user(), false));
+            THREAD_SOCKET.set(socket);
+        }
         return engine.open(
                 store,
                 request,
