@@ -88,7 +88,8 @@ public final class ShardRows {
     /// The versions in this present view of the store, with those that are still staged.
     KvStore.View versionsIn(KvStore.View view) {
         KvStore.View all = view;
-        for (StagedVersions.Commit commit : stagedCommits) all = new StagedVersions(all, commit);
+        for (StagedVersions.Commit commit : stagedCommits)
+            all = new StagedVersions(view, all, commit);
         return all;
     }
 

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// A row that was moved lies under the same key in both, and is shown once. A row whose writes were
 /// all undone shows as a deletion at time zero. That hides nothing, but lets a scan count the row
 /// and end its page, instead of passing millions in one step.
-record StagedVersions(KvStore.View store, Commit commit) implements KvStore.View {
+///
+/// @param store has the staged rows
+/// @param others the same with the versions of other staged parts; it can only read versions
+record StagedVersions(KvStore.View store, KvStore.View others, Commit commit)
+        implements KvStore.View {
     /// The `rows` without the `undone` ones are versions at `time`, in the section `versions`.
     record Commit(StagedRows rows, NumberRanges undone, HybridTime time, Bytes versions) {}
 
@@ -27,11 +31,11 @@ record StagedVersions(KvStore.View store, Commit commit) implements KvStore.View
     /// Both bounds lie among the versions.
     @Override
     public KvStore.Cursor scan(Bytes from, Bytes until) {
-        if (from.compareTo(until) >= 0) return store.scan(from, until);
+        if (from.compareTo(until) >= 0) return others.scan(from, until);
         return new MergingCursor(
                 from,
                 until,
-                store.scan(from, until),
+                others.scan(from, until),
                 commit.rows().writes(store, rowsBetween(from, until), commit.undone()));
     }
 
@@ -40,7 +44,7 @@ record StagedVersions(KvStore.View store, Commit commit) implements KvStore.View
         return new MergingCursor(
                 from,
                 until,
-                store.scanVersions(from, until),
+                others.scanVersions(from, until),
                 commit.rows().writesOf(store, StoreKeys.routingKey(from), commit.undone()));
     }
 

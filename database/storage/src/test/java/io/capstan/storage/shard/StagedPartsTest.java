@@ -39,11 +39,11 @@ import org.junit.jupiter.api.Test;
 /// The rules of staged parts that the simulator's SQL meets seldom or not at all.
 class StagedPartsTest {
     private static final RequestTag TAG = ShardFixtures.tag(1, 1, 1, Long.MAX_VALUE);
-    private static final Attempt LARGE = Attempt.first(new TransactionId(1, 7));
 
     private final MemoryStore store = new MemoryStore();
     private ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE);
     private long millis = 100;
+    private Attempt large = Attempt.first(new TransactionId(1, 7));
 
     @Test
     void allRowsShowWhenOnlyTheFirstIsMoved() {
@@ -55,6 +55,18 @@ class StagedPartsTest {
         restart();
         assertThat(rowsAt(time)).containsExactly("a=v2", "b=v2", "c=v2");
         assertThat(rowsAt(time.previous())).containsExactly("c=old");
+    }
+
+    @Test
+    void twoCommittedPartsShowTogetherWhileTheirRowsAreMoved() {
+        stage(2, "a", "b", "c");
+        commit(NumberRanges.NONE);
+        large = Attempt.first(new TransactionId(2, 7));
+        stage(3, "d", "e", "f");
+        HybridTime time = commit(NumberRanges.NONE);
+        assertThat(value(shard, "c")).isEqualTo("v2");
+        assertThat(value(shard, "f")).isEqualTo("v3");
+        assertThat(rowsAt(time)).containsExactly("a=v2", "b=v2", "c=v2", "d=v3", "e=v3", "f=v3");
     }
 
     @Test
@@ -107,13 +119,13 @@ class StagedPartsTest {
         stage(2, "keys-a", "keys-c");
         restart();
         assertThat(apply(put("keys-b", "plain"))).isEqualTo(Result.WRITTEN);
-        assertThat(apply(put("keys-c", "plain"))).isEqualTo(new Blocked(LARGE));
+        assertThat(apply(put("keys-c", "plain"))).isEqualTo(new Blocked(large));
     }
 
     @Test
     void anAbortLeavesNothingForALateStep() {
         stage(2, "a");
-        apply(new TransactionCommand.Finish(TAG, LARGE, Optional.empty()));
+        apply(new TransactionCommand.Finish(TAG, large, Optional.empty()));
         assertThat(stage(2, "a")).isInstanceOf(Aborted.class);
         assertThat(shard.transactions().prepared().isEmpty()).isTrue();
         assertThat(shard.rows().records(StoreKeys.STAGED_ROWS).storedWithPrefix(Bytes.EMPTY))
@@ -178,20 +190,20 @@ class StagedPartsTest {
     }
 
     private Result step(ReadWriteSet rows, Staging staging) {
-        return apply(new TransactionCommand.Stage(TAG, LARGE, ShardFixtures.SHARD, rows, staging));
+        return apply(new TransactionCommand.Stage(TAG, large, ShardFixtures.SHARD, rows, staging));
     }
 
     /// Moves the first row.
     private HybridTime commit(NumberRanges undone) {
         seal(undone);
         HybridTime time = HybridTime.ofMillis(++millis);
-        apply(new TransactionCommand.Finish(TAG, LARGE, Optional.of(time)));
+        apply(new TransactionCommand.Finish(TAG, large, Optional.of(time)));
         return time;
     }
 
     private void finishAll(HybridTime time) {
-        while (shard.transactions().prepared().contains(LARGE))
-            apply(new TransactionCommand.Finish(TAG, LARGE, Optional.of(time)));
+        while (shard.transactions().prepared().contains(large))
+            apply(new TransactionCommand.Finish(TAG, large, Optional.of(time)));
     }
 
     private HybridTime resolved() {
