@@ -15,9 +15,11 @@ import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Work at the shards, beside the same work in the session.
+@Tag("slow")
 class PushdownTest extends SimulatedSqlCases {
     /// The shards run a program for each of these.
     private static final List<String> PUSHED =

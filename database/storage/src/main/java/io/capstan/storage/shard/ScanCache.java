@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The [VersionBlock]s that long scans have packed, for all shards of a node. Reading a version
-/// from one takes a tenth of the store's time. They share the limit of the [RowCache].
+/// from one is several times faster than from the store. They share the limit of the [RowCache].
 ///
 /// Invariant: a block has every version that the store has in its range. So a write removes the
 /// block of its row, and a new block is not taken if a write has met it since its snapshot.

@@ -8,8 +8,8 @@ import java.util.List;
 /// come.
 ///
 /// It is a hash table with linear probing. The keys lie as bytes in large arrays, so a million of
-/// them are a few hundred objects for the garbage collector, and take a fifth of the memory of a
-/// map with lists as its keys. It charges its budget for what it allocates.
+/// them are a few hundred objects for the garbage collector, and take much less memory than a map
+/// with lists as its keys. It charges its budget for what it allocates.
 final class KeyNumbers {
     static final int ABSENT = -1;
 
