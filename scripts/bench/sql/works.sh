@@ -5,7 +5,8 @@
 # Transactions come from 16 clients with prepared statements. A query comes from one, and must give PostgreSQL's rows.
 
 . "$root/scripts/bench/sql/workloads.sh"
-all_works='load select-only tpcb-like sysbench orders large analytic'
+# `load` comes last, because a node is busy with the rows that it drops for minutes afterwards.
+all_works='select-only tpcb-like sysbench orders large analytic load'
 
 rate_of() { # NAME, with pgbench's report as input
     awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }'
