@@ -2,7 +2,6 @@ package io.capstan.server.port.store;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.capstan.core.port.KvStore;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -14,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.rocksdb.Options;
 
-/// Makes RocksDB add each key's [stem][KvStore.View#scanVersions] to its Bloom filters, so that the
+/// Makes RocksDB add each key's stem (see `View.scanVersions`) to its Bloom filters, so that the
 /// search for a row skips the files and memory tables that have no version of it.
 ///
 /// RocksDB's own prefix extractors take a fixed number of bytes, but stems have any length. Its C
