@@ -1,7 +1,11 @@
 package io.capstan.sql.differential;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.session.TestDatabase;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /// What a database answered to one statement.
 sealed interface Answer {
@@ -20,6 +24,31 @@ sealed interface Answer {
 
     /// An error. Its message is shown, but not compared.
     record Failure(String state, int position, String message) implements Answer {}
+
+    static Answer of(TestDatabase capstan, String sql) {
+        try {
+            var result = capstan.execute(sql);
+            var columns =
+                    result.columns().stream()
+                            .map(column ->
+                                    new Column(
+                                            column.name(),
+                                            column.type().oid(),
+                                            column.type().typmod()));
+            var rows =
+                    result.rows().stream()
+                            .map(row ->
+                                    row.stream()
+                                            .map(value -> Objects.toString(value, NULL))
+                                            .toList());
+            return new Success(result.tag(), columns.toList(), rows.toList());
+        } catch (SqlException error) {
+            return new Failure(error.state().code(), error.position(), error.getMessage());
+        } catch (RuntimeException bug) {
+            return new Failure(
+                    "bug", 0, bug + " at " + Arrays.stream(bug.getStackTrace()).limit(4).toList());
+        }
+    }
 
     /// The same answer with its rows in a fixed order.
     default Answer sorted() {

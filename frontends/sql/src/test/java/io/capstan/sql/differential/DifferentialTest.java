@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.OtherPrograms;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.type.BinaryFormat;
 import io.capstan.sql.type.ByteaText;
@@ -13,9 +12,8 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the same statements on Capstan and on PostgreSQL 15, and compares command tags, column
 /// names and types, rows, SQLSTATEs and error positions. Rows may come in any order unless the
@@ -61,7 +61,7 @@ final class DifferentialTest {
 
     @BeforeEach
     void connect() throws Exception {
-        postgres = requireNonNull(server).connect();
+        postgres = requireNonNull(server).connect("postgres");
         postgres.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
     }
 
@@ -87,10 +87,24 @@ final class DifferentialTest {
         assertNoDifferences();
     }
 
+    @ParameterizedTest
+    @MethodSource("io.capstan.sql.differential.Script#all")
+    void scriptsGetTheAnswersOfPostgres(Path file) throws Exception {
+        postgres.run("DROP DATABASE IF EXISTS capstan WITH (FORCE)");
+        postgres.run("CREATE DATABASE capstan");
+        try (PostgresConnection fresh = requireNonNull(server).connect("capstan")) {
+            for (Script.Step step : Script.run(file, fresh, capstan)) {
+                if (!step.agrees()) differences.add(step.toString());
+            }
+        }
+
+        assertNoDifferences();
+    }
+
     @Test
     void everyIntendedDifferenceStillExists() throws IOException {
         for (String line : Grammar.lines("intended-differences.sql")) {
-            Answer answer = askCapstan(line);
+            Answer answer = Answer.of(capstan, line);
             String summary =
                     switch (answer) {
                         case Answer.Failure failure -> failure.state();
@@ -145,36 +159,11 @@ final class DifferentialTest {
         UnaryOperator<Answer> order =
                 sql.endsWith("-- ordered") ? answer -> answer : Answer::sorted;
         Answer expected = order.apply(postgres.run(sql));
-        Answer actual = order.apply(askCapstan(sql));
+        Answer actual = order.apply(Answer.of(capstan, sql));
         if (expected instanceof Answer.Failure) errorCount++;
         if (actual.agreesWith(expected)) return true;
         differences.add(sql + "\n  PostgreSQL: " + expected + "\n  Capstan:    " + actual);
         return false;
-    }
-
-    private Answer askCapstan(String sql) {
-        try {
-            var result = capstan.execute(sql);
-            var columns =
-                    result.columns().stream()
-                            .map(column ->
-                                    new Answer.Column(
-                                            column.name(),
-                                            column.type().oid(),
-                                            column.type().typmod()));
-            var rows =
-                    result.rows().stream()
-                            .map(row ->
-                                    row.stream()
-                                            .map(value -> Objects.toString(value, Answer.NULL))
-                                            .toList());
-            return new Answer.Success(result.tag(), columns.toList(), rows.toList());
-        } catch (SqlException error) {
-            return new Answer.Failure(error.state().code(), error.position(), error.getMessage());
-        } catch (RuntimeException bug) {
-            return new Answer.Failure(
-                    "bug", 0, bug + " at " + Arrays.stream(bug.getStackTrace()).limit(4).toList());
-        }
     }
 
     private void assertNoDifferences() {

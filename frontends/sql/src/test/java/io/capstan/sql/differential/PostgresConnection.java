@@ -23,10 +23,10 @@ final class PostgresConnection implements AutoCloseable {
     private final SocketChannel socket;
     private final DataInputStream in;
 
-    PostgresConnection(Path socketFile) throws IOException {
+    PostgresConnection(Path socketFile, String database) throws IOException {
         socket = SocketChannel.open(UnixDomainSocketAddress.of(socketFile));
         in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
-        Bytes options = Bytes.utf8("user\0capstan\0database\0postgres\0\0");
+        Bytes options = Bytes.utf8("user\0capstan\0database\0" + database + "\0\0");
         exchange(new WireWriter().i32(options.length() + 8).i32(PROTOCOL_VERSION).raw(options));
     }
 

@@ -62,11 +62,11 @@ final class PostgresServer {
     }
 
     /// Waits until the server accepts connections.
-    PostgresConnection connect() throws IOException, InterruptedException {
+    PostgresConnection connect(String database) throws IOException, InterruptedException {
         for (int waited = 0; waited < PATIENCE_SECONDS * 1000; waited += POLL_MILLIS) {
             if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) break;
             if (log().contains("ready to accept connections"))
-                return new PostgresConnection(folder.resolve(".s.PGSQL.5432"));
+                return new PostgresConnection(folder.resolve(".s.PGSQL.5432"), database);
         }
         throw failure();
     }
