@@ -28,6 +28,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -35,6 +36,7 @@ import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
+import io.capstan.sql.store.KvSubscription;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.WaitLimit;
@@ -60,6 +62,7 @@ public final class ClusterStore implements KvDatabase {
     private final Runnable onWrite;
     private final HeldVersions heldVersions;
     private final RowUpdates updates;
+    private final NotificationFeeds notifications;
     private final RecentOutages outages;
     private final LoopWaits loop;
     private final RememberedProofs proofs = new RememberedProofs();
@@ -83,6 +86,7 @@ public final class ClusterStore implements KvDatabase {
         this.copies = copies;
         this.onWrite = onWrite;
         updates = new RowUpdates(this, client.runtime());
+        notifications = new NotificationFeeds(client);
         outages = new RecentOutages(client.runtime());
         loop = new LoopWaits(client.runtime());
     }
@@ -233,6 +237,11 @@ public final class ClusterStore implements KvDatabase {
     public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
         keyspaces.run(() -> table(keyspace).delete(key));
         onWrite.run();
+    }
+
+    @Override
+    public KvSubscription subscribe(String keyspace, Inbox inbox, WaitLimit limit) {
+        return keyspaces.call(() -> notifications.subscribe(keyspace, inbox, limit));
     }
 
     @Override

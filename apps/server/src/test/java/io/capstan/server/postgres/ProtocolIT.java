@@ -137,6 +137,23 @@ class ProtocolIT {
     }
 
     @Test
+    void aBinaryCursorSendsBinaryValuesToASimpleQuery() throws IOException {
+        assertThat(client.query("begin; declare c binary cursor for select 1094861636; fetch c"))
+                .contains("D:ABCD");
+    }
+
+    @Test
+    void notificationsArriveBetweenTransactionsAlsoWhileTheClientIsSilent() throws IOException {
+        assertThat(client.query("listen jobs; notify jobs")).isEqualTo("C:LISTEN C:NOTIFY A Z:I");
+        assertThat(client.query("begin; notify jobs")).endsWith("C:NOTIFY Z:T");
+        assertThat(client.query("commit")).isEqualTo("C:COMMIT A Z:I");
+        try (RawClient sender = RawClient.connect(node.address())) {
+            assertThat(sender.query("notify jobs")).isEqualTo("C:NOTIFY Z:I");
+        }
+        assertThat(client.readUntil('A')).isEqualTo("A");
+    }
+
+    @Test
     void aDeclaredCursorIsAPortal() throws IOException {
         client.query("insert into t values (1), (2), (3), (4); begin");
         client.query("declare c cursor for select id from t order by 1");

@@ -173,7 +173,8 @@ final class ExtendedQueries {
         if (portals.contains(name)) return portals.get(name);
         PreparedStatement fetch =
                 session.declaredCursor(name).orElseThrow(() -> Portals.undefined(name));
-        return new OpenPortal(name, fetch, fetch.bind(new Object[0]), FormatCodes.TEXT, 0, false);
+        return new OpenPortal(
+                name, fetch, fetch.bind(new Object[0]), FormatCodes.preferredBy(fetch), 0, false);
     }
 
     private void complete(String tag) {

@@ -1,6 +1,7 @@
 package io.capstan.gateway.postgres;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.BinaryFormat;
@@ -15,6 +16,12 @@ import java.util.List;
 /// single code applies to all.
 record FormatCodes(List<Boolean> binary) {
     static final FormatCodes TEXT = new FormatCodes(List.of());
+    private static final FormatCodes BINARY = new FormatCodes(List.of(true));
+
+    /// For a result whose format the client cannot choose.
+    static FormatCodes preferredBy(PreparedStatement statement) {
+        return statement.prefersBinary() ? BINARY : TEXT;
+    }
 
     static FormatCodes read(MessageBody body) {
         List<Boolean> binary = new ArrayList<>();

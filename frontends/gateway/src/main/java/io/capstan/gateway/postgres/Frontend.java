@@ -57,6 +57,11 @@ final class Frontend implements SqlClient {
     }
 
     @Override
+    public void notificationArrived() {
+        connection.wake();
+    }
+
+    @Override
     public boolean isCancelled() {
         return connection.isCancelled() || isPreempted();
     }

@@ -24,6 +24,7 @@ final class MessageLoop {
     private final Portals portals = new Portals();
     private final MessageHandler handler;
     private final InputDeadline deadline;
+    private final NotificationSender notifications;
     private @Nullable MessageType current;
     private @Nullable SqlException failure;
     private boolean skipUntilSync;
@@ -41,6 +42,7 @@ final class MessageLoop {
         this.session = session;
         handler = new MessageHandler(connection, in, out, session, portals);
         deadline = new InputDeadline(connection, session);
+        notifications = new NotificationSender(connection, session, out);
     }
 
     /// Handles messages on the loop until one needs the pool. Null if the session waits for its
@@ -74,6 +76,8 @@ final class MessageLoop {
         current = next();
         if (current == null) deadline.awaitInput(in.isBetweenMessages());
         else deadline.stop();
+        if (current == null) notifications.sendIfIdle();
+        else notifications.stop();
         return current;
     }
 
@@ -171,6 +175,7 @@ final class MessageLoop {
         TransactionStatus status = session.transactionStatus();
         if (status == TransactionStatus.IDLE) portals.closeAll();
         connection.setTrace(TraceContext.NONE);
+        notifications.beforeReadyForQuery(status);
         frontend.reportParameters();
         out.readyForQuery(status);
         out.flushSoon();

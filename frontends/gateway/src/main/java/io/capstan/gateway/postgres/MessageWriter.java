@@ -7,6 +7,7 @@ import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.notification.Notification;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
@@ -171,6 +172,10 @@ final class MessageWriter {
 
     void copyDone() {
         out.begin('c').end();
+    }
+
+    void notificationResponse(Notification sent) {
+        out.begin('A').i32(sent.processId()).text(sent.channel()).text(sent.payload()).end();
     }
 
     void noticeResponse(Notice notice) {

@@ -96,9 +96,10 @@ final class SimpleQueries {
         try {
             @Nullable Object[] row = portal.next();
             Optional<List<ResultColumn>> columns = statement.columns();
-            if (columns.isPresent()) out.rowDescription(columns.get(), FormatCodes.TEXT);
+            FormatCodes formats = FormatCodes.preferredBy(statement);
+            if (columns.isPresent()) out.rowDescription(columns.get(), formats);
             for (; row != null; row = portal.next())
-                out.dataRow(row, columns.orElseThrow(), FormatCodes.TEXT, session.typeContext());
+                out.dataRow(row, columns.orElseThrow(), formats, session.typeContext());
             return portal.commandTag();
         } finally {
             portal.close();

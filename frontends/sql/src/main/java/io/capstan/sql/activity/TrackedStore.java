@@ -8,12 +8,14 @@ import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
+import io.capstan.sql.store.KvSubscription;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.WaitLimit;
@@ -44,6 +46,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public String createKeyspace(String name, Map<String, String> options) {
         return store.createKeyspace(name, options);
+    }
+
+    @Override
+    public KvSubscription subscribe(String keyspace, Inbox inbox, WaitLimit limit) {
+        return store.subscribe(keyspace, inbox, limit);
     }
 
     @Override

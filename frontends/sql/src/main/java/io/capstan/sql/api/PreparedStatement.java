@@ -30,6 +30,11 @@ public interface PreparedStatement {
         return false;
     }
 
+    /// Whether it fetches from a BINARY cursor. That counts where the client names no format.
+    default boolean prefersBinary() {
+        return false;
+    }
+
     /// Gives each parameter a value of its type. Nothing runs until [Portal#next].
     Portal bind(@Nullable Object[] parameters);
 }

@@ -12,6 +12,10 @@ public interface SqlClient {
     /// unchanged value is harmless.
     void parameterChanged(String name, String value);
 
+    /// Says that [SqlSession#nextNotification] may have an answer. Any thread calls it at any time,
+    /// and it must not wait.
+    default void notificationArrived() {}
+
     /// Whether the running statement should fail with 57014. Cheap enough to ask for every row.
     boolean isCancelled();
 

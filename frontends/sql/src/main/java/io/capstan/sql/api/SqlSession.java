@@ -1,5 +1,6 @@
 package io.capstan.sql.api;
 
+import io.capstan.sql.notification.Notification;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
@@ -49,6 +50,12 @@ public interface SqlSession {
     void fail();
 
     TransactionStatus transactionStatus();
+
+    /// The next notification for the client, or null. Only between transactions; it never waits.
+    /// Throws once notifications are lost, and the protocol must then close the connection.
+    default @Nullable Notification nextNotification() {
+        return null;
+    }
 
     /// The store's transaction of the open block. What the caller reads and writes there commits
     /// together with the block's statements, and is not checked against the user's grants.

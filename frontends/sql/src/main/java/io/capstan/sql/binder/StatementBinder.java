@@ -13,6 +13,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.syntax.CurrentOf;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
@@ -74,6 +75,10 @@ public final class StatementBinder {
         return new QueryPlan(NamedValue.describe(bound.columns()), bound.plan(state.planner));
     }
 
+    public CursorQuery cursorQuery(Query query) {
+        return CursorQuery.of(new QueryBinder(state, scope).bind(query), state);
+    }
+
     /// The query of a view. This binder must have the view's namespace.
     public QueryPlan viewQuery(View view) {
         return state.bindView(() -> query(view.query()));
@@ -97,9 +102,12 @@ public final class StatementBinder {
                         new FromItem.Alias(alias == null ? table.name() : alias, List.of()),
                         new FromBinder.Place(VisibleNames.NONE, false));
         BoundFrom all = from.isEmpty() ? target : target.crossJoin(fromBinder.bind(from));
+        var binder = new ExpressionBinder(state, fromBinder.scopeOf(all.names()), Clause.WHERE);
         Expression condition =
-                new ExpressionBinder(state, fromBinder.scopeOf(all.names()), Clause.WHERE)
-                        .condition(where);
+                CurrentOf.cursorName(where)
+                        .map(name ->
+                                CursorKey.condition(binder, name, (Source.Stored) target.source()))
+                        .orElseGet(() -> binder.condition(where));
         state.ascend(1);
         // SET and RETURNING are bound later, and may read any column.
         BitSet row = all.source().slots();

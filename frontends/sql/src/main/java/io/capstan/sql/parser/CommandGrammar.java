@@ -54,7 +54,8 @@ final class CommandGrammar {
                 hasList
                         ? in.parenthesizedList(OptionGrammar::utilityOption)
                         : OptionGrammar.flags(in, "analyze", "verbose");
-        in.refuseAny("EXPLAIN", "create", "declare", "refresh");
+        if (in.at("declare")) return new Command.Explain(CursorGrammar.declare(in), options);
+        in.refuseAny("EXPLAIN", "create", "refresh");
         return new Command.Explain(
                 in.at("execute") ? execute(in) : DmlGrammar.queryOrDml(in), options);
     }

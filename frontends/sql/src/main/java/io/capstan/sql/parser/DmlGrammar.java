@@ -1,5 +1,6 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.syntax.CurrentOf;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -201,8 +202,9 @@ final class DmlGrammar {
         if (!in.accept("where")) {
             return null;
         }
-        if (in.at("current", "of")) {
-            throw in.unsupported("WHERE CURRENT OF");
+        if (in.accept("current", "of")) {
+            int position = in.position();
+            return CurrentOf.condition(new Expr.StringLiteral(NameGrammar.name(in), position));
         }
         return ExpressionGrammar.expression(in);
     }

@@ -17,11 +17,6 @@ final class NoEffectGrammar {
         return new Command.WithoutEffect("ALTER " + kind, "objects have no owners");
     }
 
-    static Statement unlisten(Tokens in) {
-        in.nextIf(in.at("*") || in.current().isName());
-        return new Command.WithoutEffect("UNLISTEN", "no session can listen");
-    }
-
     static Statement createExtension(Tokens in) {
         ObjectGrammar.ifNotExists(in);
         String reason = extension(in, "CREATE");

@@ -35,10 +35,7 @@ final class StatementGrammar {
             case "reindex" -> RepairGrammar.reindex(in);
             case "declare" -> CursorGrammar.declare(in);
             case "fetch", "move" -> CursorGrammar.fetch(in);
-            case "unlisten" -> {
-                in.next();
-                yield NoEffectGrammar.unlisten(in);
-            }
+            case "listen", "unlisten", "notify" -> NotificationGrammar.statement(in);
             case "lock" -> LockGrammar.lock(in);
             case "close" -> CursorGrammar.close(in);
             case "call",
@@ -46,9 +43,7 @@ final class StatementGrammar {
                     "cluster",
                     "do",
                     "import",
-                    "listen",
                     "load",
-                    "notify",
                     "reassign",
                     "refresh",
                     "security" ->

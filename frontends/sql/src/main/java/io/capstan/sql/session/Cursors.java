@@ -4,7 +4,6 @@ import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
@@ -14,13 +13,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The results of a transaction that have unread rows: suspended portals and declared cursors.
 ///
 /// Only the latest statement still reads from the store. Before the next one takes a new snapshot
-/// or writes, the rest of that result is computed and kept in memory.
+/// or writes, the rest of that result is computed, and kept in memory or a temporary file.
 ///
 /// A rollback ends the results that were opened after its savepoint, because their rows may have
 /// been undone. Savepoints are numbered, and each result has the number of the last one before it.
@@ -28,19 +28,21 @@ final class Cursors {
     /// With more open cursors, DECLARE fails with 54000.
     private static final int MAX_DECLARED = 1000;
 
-    private record Declared(
-            SystemSession.Cursor cursor,
-            List<ResultColumn> columns,
-            StatementResult rows,
-            long savepoint) {}
+    private record Declared(DeclaredCursor cursor, long savepoint) {}
 
     private record Detached(StatementResult rows, long savepoint) {}
 
     private final Map<String, Declared> declared = new LinkedHashMap<>();
     private final List<Detached> detached = new ArrayList<>();
+    private final LongConsumer onRollback;
     private @Nullable StatementResult running;
     private long lastSavepoint;
     private long transactionStart;
+
+    /// `onRollback` undoes what else has the numbers of these savepoints.
+    Cursors(LongConsumer onRollback) {
+        this.onRollback = onRollback;
+    }
 
     void setRunning(StatementResult result) {
         running = result;
@@ -62,7 +64,7 @@ final class Cursors {
         for (Detached earlier : detached) freeBytes -= earlier.rows().bufferedBytes();
         detached.add(new Detached(result, lastSavepoint));
         try {
-            result.bufferAll(freeBytes);
+            result.holdAll(freeBytes);
         } catch (SqlException error) {
             // The client may never ask for these rows, so the next statement must not fail.
             result.failRest(() -> error);
@@ -75,7 +77,7 @@ final class Cursors {
     /// The size of the computed rows that wait in declared cursors.
     long declaredBytes() {
         long bytes = 0;
-        for (Declared cursor : declared.values()) bytes += cursor.rows().bufferedBytes();
+        for (Declared open : declared.values()) bytes += open.cursor().bufferedBytes();
         return bytes;
     }
 
@@ -102,7 +104,12 @@ final class Cursors {
         return ++lastSavepoint;
     }
 
+    long lastSavepoint() {
+        return lastSavepoint;
+    }
+
     void rollbackTo(long savepoint) {
+        onRollback.accept(savepoint);
         if (running != null) running.discardRest(Cursors::ended);
         running = null;
         while (!detached.isEmpty() && detached.getLast().savepoint() >= savepoint)
@@ -115,18 +122,23 @@ final class Cursors {
     void endTransaction(boolean committed) {
         if (!committed) rollbackTo(transactionStart);
         abandonRunning();
-        closeIf(open -> !open.cursor().held());
+        closeIf(open -> !open.cursor().description().held());
+        for (Declared open : declared.values()) open.cursor().transactionEnded();
         detached.clear();
         transactionStart = savepoint();
     }
 
     /// Computes all rows of a cursor WITH HOLD. All cursors together stay within the limit.
     void hold(StatementResult rows, long limitBytes) {
-        rows.bufferAll(limitBytes - declaredBytes());
+        try {
+            rows.holdAll(limitBytes - declaredBytes());
+        } catch (RuntimeException failure) {
+            rows.close();
+            throw failure;
+        }
     }
 
-    void declare(SystemSession.Cursor cursor, List<ResultColumn> columns, StatementResult rows) {
-        String name = cursor.name();
+    void requireRoomFor(String name) {
         if (declared.containsKey(name))
             throw SqlErrors.of(SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists", name);
         if (declared.size() == MAX_DECLARED)
@@ -134,7 +146,10 @@ final class Cursors {
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a session can have at most %s cursors",
                     MAX_DECLARED);
-        declared.put(name, new Declared(cursor, columns, rows, lastSavepoint));
+    }
+
+    void declare(DeclaredCursor cursor) {
+        declared.put(cursor.description().name(), new Declared(cursor, lastSavepoint));
     }
 
     boolean isDeclared(String name) {
@@ -142,7 +157,7 @@ final class Cursors {
     }
 
     List<SystemSession.Cursor> declared() {
-        return declared.values().stream().map(Declared::cursor).toList();
+        return declared.values().stream().map(open -> open.cursor().description()).toList();
     }
 
     List<ResultColumn> columns(String name) {
@@ -150,19 +165,10 @@ final class Cursors {
     }
 
     StatementResult fetch(Command.Fetch fetch) {
-        StatementResult rows = find(fetch.cursor()).rows();
-        RowCursor limited =
-                new RowCursor() {
-                    private long left = fetch.count();
-
-                    @Override
-                    public @Nullable Object @Nullable [] next() {
-                        return left-- > 0 ? rows.next() : null;
-                    }
-                };
-        StatementResult result = StatementResult.counting(fetch.move() ? "MOVE" : "FETCH", limited);
-        if (fetch.move()) result.skipAll();
-        return result;
+        DeclaredCursor cursor = find(fetch.cursor());
+        return fetch.move()
+                ? StatementResult.of("MOVE " + cursor.move(fetch.direction(), fetch.count()))
+                : StatementResult.counting("FETCH", cursor.fetch(fetch.direction(), fetch.count()));
     }
 
     /// Closes one cursor, or all if `name` is null.
@@ -171,7 +177,7 @@ final class Cursors {
             closeIf(_ -> true);
             return;
         }
-        find(name).rows().close();
+        find(name).close();
         declared.remove(name);
     }
 
@@ -180,7 +186,7 @@ final class Cursors {
         declared.values().stream()
                 .filter(ends)
                 .toList()
-                .forEach(open -> close(open.cursor().name()));
+                .forEach(open -> close(open.cursor().description().name()));
     }
 
     private static SqlException ended() {
@@ -189,10 +195,10 @@ final class Cursors {
                 "the cursor has ended with its transaction or savepoint");
     }
 
-    private Declared find(String name) {
+    DeclaredCursor find(String name) {
         Declared cursor = declared.get(name);
         if (cursor == null)
             throw SqlErrors.of(SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist", name);
-        return cursor;
+        return cursor.cursor();
     }
 }

@@ -8,9 +8,11 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.notification.Notification;
 import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.FetchDirection;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
@@ -87,7 +89,7 @@ final class EngineSession implements SqlSession {
     @Override
     public Optional<PreparedStatement> declaredCursor(String name) {
         if (!context.state().cursors().isDeclared(name)) return Optional.empty();
-        var fetchAll = new Command.Fetch(name, Long.MAX_VALUE, false);
+        var fetchAll = new Command.Fetch(name, FetchDirection.FORWARD, Long.MAX_VALUE, false);
         return Optional.of(PlannedStatement.of(this, fetchAll, null));
     }
 
@@ -146,6 +148,11 @@ final class EngineSession implements SqlSession {
     @Override
     public TransactionStatus transactionStatus() {
         return context.state().status();
+    }
+
+    @Override
+    public @Nullable Notification nextNotification() {
+        return context.state().notifications().next();
     }
 
     @Override

@@ -36,6 +36,7 @@ final class MemoryAccounting {
 
     private final SessionMemory memory;
     private final Cursors cursors;
+    private final PendingNotifications notifications;
     private final Set<StatementPortal> portals = new LinkedHashSet<>();
     private final SequencedMap<String, PreparedStatement> named = new LinkedHashMap<>();
     private final Map<PreparedStatement, Long> namedSizes = new LinkedHashMap<>();
@@ -52,6 +53,7 @@ final class MemoryAccounting {
 
     MemoryAccounting(NodeMemory node, TransactionState state) {
         cursors = state.cursors();
+        notifications = state.notifications().pending();
         memory = new SessionMemory(node, () -> heapBytes(state.started()));
     }
 
@@ -142,6 +144,7 @@ final class MemoryAccounting {
         countNamed();
         portals.removeIf(StatementPortal::hasEnded);
         long bytes = textBytes + namedBytes + unnamedBytes + cursors.declaredBytes();
+        bytes += notifications.sizeBytes();
         for (StatementPortal portal : portals) bytes += portal.heldBytes();
         memory.recount(bytes);
     }

@@ -88,6 +88,12 @@ final class PlannedStatement implements PreparedStatement {
         return isShort;
     }
 
+    @Override
+    public boolean prefersBinary() {
+        return statement instanceof Command.Fetch fetch
+                && context.state().cursors().find(fetch.cursor()).description().binary();
+    }
+
     Statement syntax() {
         return statement;
     }

@@ -99,7 +99,9 @@ final class SessionContext implements WriteContext, PlanningContext {
                         statistics,
                         settings,
                         deadline,
-                        new AdvisoryLocks(database, sessionBits));
+                        new AdvisoryLocks(database, sessionBits),
+                        new SessionNotifications(
+                                database, environment, deadline.client(), sessionBits));
         this.sequences = new Sequences(database);
         this.accounting = new MemoryAccounting(environment.memory(), state);
         this.rowIds = new RowIds(sessionBits);

@@ -28,6 +28,7 @@ final class SessionFunctions {
                 registry.alias("uuid_generate_v4", "gen_random_uuid");
                 AdvisoryLockFunctions.register(registry.volatileResult());
                 ActivityFunctions.register(registry.volatileResult());
+                NotificationCommands.register(registry);
                 registerSequences(registry.volatileResult());
                 registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);
             });

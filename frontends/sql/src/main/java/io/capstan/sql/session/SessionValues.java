@@ -8,7 +8,9 @@ import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.ColumnStatistics;
+import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -27,9 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The session as functions, casts and system tables see it.
-final class SessionValues implements FunctionContext, SystemSession {
+final class SessionValues implements CursorPositions, FunctionContext, SystemSession {
     private final SessionContext context;
     private final OpenSessionRequest request;
     private final Environment environment;
@@ -177,6 +180,11 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public List<SystemSession.Cursor> cursors() {
         return context.state().cursors().declared();
+    }
+
+    @Override
+    public List<@Nullable Object> currentKey(String cursor, BaseTable table) {
+        return context.state().cursors().find(cursor).currentKey(table);
     }
 
     @Override

@@ -32,6 +32,10 @@ final class StatementDeadline implements WaitLimit {
         this.client = client;
     }
 
+    SqlClient client() {
+        return client;
+    }
+
     LoopBudget loop() {
         return loop;
     }

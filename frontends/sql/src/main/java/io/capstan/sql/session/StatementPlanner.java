@@ -13,7 +13,6 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.RoleStatement;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
-import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -85,7 +84,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
             case Command.Lock lock -> action("LOCK TABLE", new LockCommand(context, lock)::run);
             case Command.Analyze analyze ->
                     action("ANALYZE", () -> new VacuumCommands(context).analyze(analyze));
-            case Command.DeclareCursor declare -> declare(declare, rowPlan(declare.query()));
+            case Command.DeclareCursor declare -> new DeclareCommand(context, declare, binder());
             case Command.Fetch fetch ->
                     new Plan.Described(
                             fetch.move()
@@ -97,6 +96,14 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
                     action(
                             name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR",
                             () -> cursors.close(name));
+            case Command.Listen(String channel) ->
+                    action("LISTEN", () -> new NotificationCommands(context).listen(channel));
+            case Command.Unlisten(String channel) ->
+                    action("UNLISTEN", () -> new NotificationCommands(context).unlisten(channel));
+            case Command.Notify(String channel, String payload) ->
+                    action(
+                            "NOTIFY",
+                            () -> new NotificationCommands(context).send(channel, payload));
             case Command.WithoutEffect(String tag, String reason) ->
                     action(
                             tag,
@@ -155,33 +162,10 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
         Statement statement = explain.statement();
         if (statement instanceof Command.Execute execute)
             return new NamedStatements(session).plan(execute, explanation::of);
+        if (statement instanceof Command.DeclareCursor declare) statement = declare.query();
         if (statement instanceof Query || statement instanceof Dml)
             return explanation.of(rowPlan(statement));
         throw SqlException.unsupported("EXPLAIN of this kind of statement");
-    }
-
-    private Plan declare(Command.DeclareCursor cursor, RowPlan query) {
-        SessionContext context = session.context();
-        Cursors cursors = context.state().cursors();
-        return new Plan.Described(
-                Optional.empty(),
-                Optional.of(query),
-                parameters -> {
-                    if (!cursor.held() && !context.state().isInBlock())
-                        throw TransactionCommands.needsBlock("DECLARE CURSOR");
-                    StatementResult rows = query.run(parameters);
-                    if (cursor.held()) cursors.hold(rows, context.memoryLimitBytes());
-                    context.forbidRepetition();
-                    cursors.declare(
-                            new SystemSession.Cursor(
-                                    cursor.name(),
-                                    cursor.text(),
-                                    cursor.held(),
-                                    context.deadline().startMicros()),
-                            query.columns().orElseThrow(),
-                            rows);
-                    return StatementResult.of("DECLARE CURSOR");
-                });
     }
 
     private void discard(Command.DiscardTarget target) {
@@ -191,6 +175,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
                 context.state().requireNoBlock("DISCARD ALL");
                 context.settings().resetAll();
                 context.state().cursors().close(null);
+                new NotificationCommands(context).unlisten(null);
                 context.state().advisoryLocks().unlockAll(AdvisoryLocks.Scope.SESSION);
                 context.sequences().forget();
                 session.preparedStatements().clear();

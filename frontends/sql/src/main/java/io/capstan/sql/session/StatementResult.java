@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.spill.RowQueue;
 import io.capstan.sql.type.Values;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,10 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class StatementResult {
     private static final int ROW_OVERHEAD_BYTES = 32;
 
+    /// Further rows that wait for their reader go to a temporary file.
+    private static final long MAX_HELD_BYTES = 8 << 20;
+
     private final Deque<@Nullable Object[]> buffered = new ArrayDeque<>();
     private final String tag;
     private final boolean tagCountsRows;
     private @Nullable RowCursor source;
+    private @Nullable RowQueue spilled;
     private @Nullable RuntimeException failure;
     private LockedRows lockedRows = LockedRows.NONE;
     private @Nullable StatementMemory memory;
@@ -57,6 +62,7 @@ final class StatementResult {
             bufferedBytes -= sizeBytes(buffered.getFirst());
             return buffered.removeFirst();
         }
+        if (spilled != null && !spilled.isEmpty()) return spilled.next();
         if (failure != null) throw failure;
         return pull();
     }
@@ -71,7 +77,7 @@ final class StatementResult {
     }
 
     boolean hasUnreadRows() {
-        return source != null || !buffered.isEmpty();
+        return source != null || !buffered.isEmpty() || (spilled != null && !spilled.isEmpty());
     }
 
     /// Reads and discards the remaining rows.
@@ -115,6 +121,21 @@ final class StatementResult {
         }
     }
 
+    /// Like [#bufferAll], but spills where that would need much memory.
+    void holdAll(long limitBytes) {
+        StatementMemory statement = memory;
+        if (statement == null || !statement.canSpill()) {
+            bufferAll(limitBytes);
+            return;
+        }
+        while (source != null && bufferedBytes < Math.min(limitBytes / 2, MAX_HELD_BYTES))
+            statement.adjust(bufferOne());
+        if (source == null) return;
+        RowQueue queue = new RowQueue(statement);
+        spilled = queue;
+        for (@Nullable Object[] row = pull(); row != null; row = pull()) queue.add(row);
+    }
+
     /// If rows are still to be computed, the reader gets this error in their place.
     void failRest(Supplier<RuntimeException> error) {
         if (source != null) failure = error.get();
@@ -128,6 +149,7 @@ final class StatementResult {
     }
 
     void close() {
+        if (spilled != null) spilled.close();
         source = null;
         buffered.clear();
         bufferedBytes = 0;

@@ -40,7 +40,8 @@ final class TransactionState {
     private final AdvisoryLocks advisoryLocks;
     private final TableLocks tableLocks;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
-    private final Cursors cursors = new Cursors();
+    private final Cursors cursors;
+    private final SessionNotifications notifications;
     private TransactionStatus status = TransactionStatus.IDLE;
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
@@ -51,7 +52,10 @@ final class TransactionState {
             SessionStatistics statistics,
             Settings settings,
             StatementDeadline deadline,
-            AdvisoryLocks advisoryLocks) {
+            AdvisoryLocks advisoryLocks,
+            SessionNotifications notifications) {
+        this.notifications = notifications;
+        this.cursors = new Cursors(notifications.pending()::rollbackTo);
         this.advisoryLocks = advisoryLocks;
         this.tableLocks = new TableLocks(database, advisoryLocks.token());
         this.database = database;
@@ -82,6 +86,10 @@ final class TransactionState {
 
     TableLocks tableLocks() {
         return tableLocks;
+    }
+
+    SessionNotifications notifications() {
+        return notifications;
     }
 
     Cursors cursors() {
@@ -165,7 +173,8 @@ final class TransactionState {
     void commit() {
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
-        commitStore();
+        if (notifications.pending().isEmpty()) commitStore();
+        else notifications.commit(started, this::commitStore);
         end(true);
     }
 
@@ -180,6 +189,7 @@ final class TransactionState {
     boolean canSuspend() {
         return tableLocks.isEmpty()
                 && advisoryLocks.isEmpty()
+                && notifications.pending().isEmpty()
                 && !cursors.isComputing()
                 && !statistics.waitsAtCommit()
                 && (started == null
@@ -207,6 +217,8 @@ final class TransactionState {
     }
 
     void close() {
+        cursors.rollbackTo(0);
+        notifications.close();
         deferredChecks.close();
         abandonStore();
         tableLocks.releaseAll();

@@ -8,6 +8,8 @@ import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.notification.Inbox;
+import io.capstan.sql.notification.NotificationBatch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +82,10 @@ public interface KvDatabase {
     void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level);
 
     void delete(String keyspace, Bytes key, @Nullable Consistency level);
+
+    /// Gives the inbox every [NotificationBatch] that commits in the keyspace after this call, in
+    /// the order of their timestamps, and perhaps some earlier ones.
+    KvSubscription subscribe(String keyspace, Inbox inbox, WaitLimit limit);
 
     /// Starts a load of a transactional keyspace.
     KvIngest ingest(String keyspace, WaitLimit limit);

@@ -75,14 +75,25 @@ public sealed interface Command extends Statement {
     /// ANALYZE.
     record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
 
-    /// DECLARE of a cursor that moves forwards. Unless it is `held`, it ends with its transaction.
-    record DeclareCursor(String name, Query query, boolean held, String text) implements Command {}
+    /// DECLARE.
+    record DeclareCursor(String name, Query query, CursorOptions options, String text)
+            implements Command {}
 
-    /// FETCH or MOVE forwards. The count is positive; ALL is `Long.MAX_VALUE`.
-    record Fetch(String cursor, long count, boolean move) implements Command {}
+    /// FETCH or MOVE. ALL is the count `Long.MAX_VALUE`, or its negative.
+    record Fetch(String cursor, FetchDirection direction, long count, boolean move)
+            implements Command {}
 
     /// CLOSE; null for ALL.
     record CloseCursor(@Nullable String name) implements Command {}
+
+    /// LISTEN.
+    record Listen(String channel) implements Command {}
+
+    /// UNLISTEN; null for `*`.
+    record Unlisten(@Nullable String channel) implements Command {}
+
+    /// NOTIFY.
+    record Notify(String channel, String payload) implements Command {}
 
     /// A statement that uses a feature of PostgreSQL which Capstan lacks. It fails with 0A000 when
     /// its turn comes, so the statements before it in the same text still run.

@@ -94,7 +94,8 @@ final class SummaryViews {
                 .column("name", TEXT, SystemSession.Cursor::name)
                 .column("statement", TEXT, SystemSession.Cursor::statement)
                 .column("is_holdable", BOOL, SystemSession.Cursor::held)
-                .flags(false, "is_binary", "is_scrollable")
+                .column("is_binary", BOOL, SystemSession.Cursor::binary)
+                .column("is_scrollable", BOOL, SystemSession.Cursor::scrollable)
                 .column(
                         "creation_time",
                         TIMESTAMPTZ,

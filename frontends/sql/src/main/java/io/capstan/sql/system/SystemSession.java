@@ -24,7 +24,13 @@ public interface SystemSession extends TypeContext {
     record StoredSetting(String database, String role, String assignment) {}
 
     /// A row of `pg_cursors`.
-    record Cursor(String name, String statement, boolean held, long createdUnixMicros) {}
+    record Cursor(
+            String name,
+            String statement,
+            boolean held,
+            boolean binary,
+            boolean scrollable,
+            long createdUnixMicros) {}
 
     /// The catalog as the running statement sees it.
     SqlCatalog catalog();

@@ -17,6 +17,7 @@ import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.notification.Inbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -49,6 +50,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private volatile boolean replicasAnswer = true;
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
+    final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;
@@ -98,6 +100,11 @@ public final class MemoryKvDatabase implements KvDatabase {
         return GuaranteeCard.format(
                         name, ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value())
                 + (placement.isNone() ? "" : shards.placementLines(name));
+    }
+
+    @Override
+    public KvSubscription subscribe(String keyspace, Inbox inbox, WaitLimit limit) {
+        return notifications.subscribe(keyspace, inbox);
     }
 
     @Override

@@ -210,6 +210,8 @@ final class MemoryTransaction implements KvTransaction {
                         rows.forEach((key, value) ->
                                 database.write(
                                         new Address(keyspace, key), value.orElse(null), time)));
+                writes.forEach((keyspace, rows) ->
+                        database.notifications.committed(keyspace, rows.navigableKeySet()));
             } finally {
                 rollback();
             }

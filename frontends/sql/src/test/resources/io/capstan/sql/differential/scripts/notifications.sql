@@ -1,0 +1,30 @@
+listen jobs;
+listen "Mixed Case";
+listen jobs;
+select pg_listening_channels(); -- ordered
+begin;
+unlisten jobs;
+savepoint s;
+listen other;
+rollback to s;
+select * from pg_listening_channels(); -- ordered
+commit;
+select * from pg_listening_channels();
+notify nobody;
+notify nobody, 'text';
+notify nobody, 1;
+select pg_notify('nobody', null);
+select pg_notify(null, 'text');
+select pg_notify('', 'text');
+select pg_notify(repeat('c', 63), repeat('p', 7999));
+select pg_notify(repeat('c', 64), '');
+select pg_notify('nobody', repeat('p', 8000));
+begin read only;
+listen in_read_only;
+notify nobody;
+commit;
+unlisten never_listened;
+discard all;
+select count(*) from pg_listening_channels();
+unlisten *;
+select pg_notification_queue_usage();
