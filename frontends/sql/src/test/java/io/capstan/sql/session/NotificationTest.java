@@ -92,7 +92,7 @@ class NotificationTest {
         String many = "select pg_notify('a', rpad(g::text, 7999)) from generate_series(1, 900) g";
         for (int i = 0; i < 4; i++) sender.execute(many);
         for (int i = 0; i < 3 * 900; i++)
-            assertThat(listener.session().nextNotification().payload())
+            assertThat(Objects.requireNonNull(listener.session().nextNotification()).payload())
                     .startsWith(i % 900 + 1 + " ");
         assertThatThrownBy(listener.session()::nextNotification)
                 .hasMessageContaining("too many notifications");
