@@ -11,6 +11,7 @@ import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.RowsToRead;
@@ -76,6 +77,11 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+ public void readBefore(long unixMillis) {
+ transaction.readAt(HybridTime.ofMillis(Math.max(2, unixMillis)).previous());
+}
+
+@Override
     public void beginStatement() {
         waiter.forgetSuspended();
         transaction.beginStatement();

@@ -233,6 +233,12 @@ public final class Transaction implements AutoCloseable {
         port.run(core::beginStatement);
     }
 
+    /// Makes this time the snapshot. Only for a read-only transaction above READ COMMITTED, before
+    /// its first read. A read fails with `CAP-1202` if the versions of that time are gone.
+    public void readAt(HybridTime time) {
+        port.run(() -> core.readAt(time));
+    }
+
     /// A wait for a lock fails with `CAP-1803` within 200 ms after the condition becomes true. It
     /// is evaluated on the client's thread.
     public void stopWaitingIf(BooleanSupplier condition) {

@@ -14,6 +14,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
@@ -46,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionCore {
     private static final int RUN_THAT_LOCKS_KEYS = 3;
     private static final int RUN_THAT_LOCKS_SCANS = 4;
+
+    /// A chosen snapshot may be this far ahead of the transaction's start, because clocks differ.
+    private static final long MAX_LEAD_MILLIS = 250;
 
     private final TransactionRequests requests;
     private final int run;
@@ -106,6 +110,20 @@ public final class TransactionCore {
     public void beginStatement() {
         reads.hasStatements = true;
         reads.beginStatement();
+    }
+
+    public void readAt(HybridTime time) {
+        requireReady();
+        if (!requests.options.readOnly()
+                || requests.options.isolation() == Isolation.READ_COMMITTED
+                || buffer.hasReads()
+                || time.equals(HybridTime.ZERO)
+                || time.millis() > id().startMillis() + MAX_LEAD_MILLIS)
+            throw new TransactionFailure(
+                    ErrorCode.MALFORMED,
+                    "only a read-only transaction above READ COMMITTED can choose the time of its"
+                            + " snapshot, before its first read, and only a past one");
+        reads.pin(time);
     }
 
     /// A wait for a lock fails with `CAP-1803` soon after the condition becomes true.

@@ -74,6 +74,11 @@ final class TransactionReads {
                                             - options.staleness().toMillis()));
     }
 
+    void pin(HybridTime time) {
+        snapshot = time;
+        snapshotUsedCommitWait = true;
+    }
+
     boolean hasSnapshot() {
         return !snapshot.equals(HybridTime.ZERO);
     }

@@ -195,6 +195,11 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+ public void readBefore(long unixMillis) {
+store.readBefore(unixMillis);
+}
+
+@Override
     public void beginStatement() {
         store.beginStatement();
     }

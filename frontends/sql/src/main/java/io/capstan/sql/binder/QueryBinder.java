@@ -1,6 +1,11 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.SystemTime;
+import java.util.List;
 
 /// Binds a query of any form: WITH, and then SELECT, VALUES or a set operation.
 record QueryBinder(BindingState state, Scope scope) {
@@ -17,7 +22,8 @@ record QueryBinder(BindingState state, Scope scope) {
     }
 
     private BoundQuery bind(Query query, boolean keepsUnknowns) {
-        Scope inner = WithBinder.bind(state, scope, query.with());
+        Scope names = SystemTime.of(query).map(time -> asOf(time, query)).orElse(scope);
+ Scope inner = WithBinder.bind(state, names, query.with());
         int levels = query.body() instanceof Query.SetOperation ? 1 : SELECT_DEPTH;
         state.descend(levels);
         var select = new SelectBinder(state, inner, query, keepsUnknowns);
@@ -31,5 +37,15 @@ record QueryBinder(BindingState state, Scope scope) {
                 };
         state.ascend(levels);
         return bound;
+    }
+
+    private Scope asOf(Expr time, Query query) {
+        if (!query.locking().isEmpty())
+            throw SqlException.unsupported("locking rows AS OF SYSTEM TIME").at(time.position());
+        if (query.with() != null
+                && query.with().tables().stream().anyMatch(table -> table.statement() instanceof Dml))
+            throw SqlException.unsupported("changing rows AS OF SYSTEM TIME").at(time.position());
+        state.planner.estimates().expire();
+        return new Scope(scope, scope.namespace().asOf(time), VisibleNames.NONE, List.of(), List.of());
     }
 }

@@ -14,6 +14,7 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SortKey;
+import io.capstan.sql.syntax.SystemTime;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ final class SelectBinder {
 
     BoundQuery bindSelect() {
         var fromBinder = new FromBinder(state, outer, locking);
-        BoundFrom from = fromBinder.bind(select.from());
+        BoundFrom from = fromBinder.bind(SystemTime.without(select.from()));
         var binder =
                 new ExpressionBinder(
                         state, fromBinder.scopeOf(from.names()), Clause.SELECT_LIST, calls);

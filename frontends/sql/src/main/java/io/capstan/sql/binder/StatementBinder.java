@@ -146,6 +146,11 @@ public final class StatementBinder {
         return state.readsColumn(tableOid, position);
     }
 
+    /// Whether one of the parts so far has AS OF SYSTEM TIME.
+    public boolean readsThePast() {
+        return state.planner.estimates().hasExpired();
+    }
+
     public BoundStatement finish() {
         return state.finish();
     }

@@ -27,6 +27,7 @@ record Views(SchemaEdit edit) {
     void create(Ddl.CreateView create) {
         StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
         QueryPlan query = binder.query(create.query());
+        if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a view");
         List<ViewDefinition.Dependency> dependencies = dependencies(binder.namedRelations());
         if (create.columns().size() > query.columns().size())
             throw new SqlException(

@@ -14,7 +14,7 @@ final class UnsupportedFunctions {
                             "jsonb_path_\\w+|jsonb?_(populate|to)_record(set)?|jsonb?_object|jsonb_set_lax",
                             "percentile_(cont|disc)|mode|corr|covar_(pop|samp)|regr_\\w+",
                             "(int4|int8|num|ts|tstz|date)(multi)?range|range_\\w+|enum_\\w+|xml\\w+|xpath\\w*",
-                            "pg_(try_)?advisory_\\w+_shared|lo_\\w+",
+                            "lo_\\w+",
                             "json_strip_nulls|regexp_instr|to_number",
                             "current_time|timeofday|setseed|normalize|is_normalized|unistr|to_ascii|convert",
                             "parse_ident|a?(sin|cos|tan|cot)d|atan2d|a(sin|cos|tan)h|[gs]et_bit|bit_count"));

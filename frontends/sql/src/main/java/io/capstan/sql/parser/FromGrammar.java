@@ -177,6 +177,7 @@ final class FromGrammar {
     }
 
     private static boolean atAlias(Tokens in) {
+        if (SystemTimeGrammar.isAt(in)) return false;
         return in.at("as") || in.current().isName();
     }
 

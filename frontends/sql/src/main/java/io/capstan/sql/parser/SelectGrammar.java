@@ -23,7 +23,7 @@ final class SelectGrammar {
         List<SelectItem> items =
                 !distinct && endsItem(in.current()) ? List.of() : in.list(SelectGrammar::item);
         in.refuse("into", "SELECT INTO");
-        List<FromItem> from = FromGrammar.after(in, "from");
+        List<FromItem> from = SystemTimeGrammar.after(in, FromGrammar.after(in, "from"));
         Expr where = ExpressionGrammar.after(in, "where");
         List<Expr> groupBy = groupBy(in);
         Expr having = ExpressionGrammar.after(in, "having");

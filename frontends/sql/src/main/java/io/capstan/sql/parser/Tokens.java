@@ -102,6 +102,12 @@ final class Tokens {
         return at(first) && following().syntax().equals(second);
     }
 
+    /// Whether this word comes after the [#following] token.
+    boolean isFollowingBefore(String word) {
+        String rest = text.substring(following().end(), Math.min(text.length(), following().end() + 256));
+        return rest.stripLeading().regionMatches(true, 0, word, 0, word.length());
+    }
+
     boolean atAny(String... choices) {
         for (String choice : choices) {
             if (at(choice)) {

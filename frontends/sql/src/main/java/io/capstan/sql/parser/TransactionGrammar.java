@@ -1,5 +1,6 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.syntax.TransactionControl.IsolationLevel;
@@ -15,7 +16,7 @@ final class TransactionGrammar {
             skipVerb(in);
         }
         return new TransactionControl.Begin(
-                in.atStatementEnd() ? new Modes(null, null, null) : modes(in), start);
+                in.atStatementEnd() ? new Modes(null, null, null, null) : modes(in), start);
     }
 
     static Statement commit(Tokens in) {
@@ -51,17 +52,20 @@ final class TransactionGrammar {
         IsolationLevel isolation = null;
         Boolean readOnly = null;
         Boolean deferrable = null;
+        Expr systemTime = null;
         do {
             if (in.acceptPhrase("isolation", "level")) {
                 isolation = isolationLevel(in);
-            } else if (in.accept("read")) {
+            } else if (SystemTimeGrammar.isAt(in)) {
+ systemTime = SystemTimeGrammar.time(in);
+ } else if (in.accept("read")) {
                 readOnly = in.expectAny("only", "write").equals("only");
             } else {
                 deferrable = !in.accept("not");
                 in.expect("deferrable");
             }
         } while (in.accept(",") || !in.atStatementEnd());
-        return new Modes(isolation, readOnly, deferrable);
+        return new Modes(isolation, readOnly, deferrable, systemTime);
     }
 
     private static IsolationLevel isolationLevel(Tokens in) {

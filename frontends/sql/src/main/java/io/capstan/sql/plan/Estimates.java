@@ -22,6 +22,16 @@ public final class Estimates {
 
     private final List<Consulted> consulted = new ArrayList<>();
     private final List<CandidatePlan> queries = new ArrayList<>();
+    private boolean hasExpired;
+
+    public boolean hasExpired() {
+ return hasExpired;
+}
+
+/// The plan is good for one run only.
+    public void expire() {
+        hasExpired = true;
+    }
 
     /// Whether the statement should be planned again. It is free for one that needed no statistics.
     public boolean areOutdated(PlanningContext context) {
@@ -29,8 +39,8 @@ public final class Estimates {
             Consulted earlier = consulted.get(i);
             if (context.statisticsOf(earlier.table()).differsMuchFrom(earlier.statistics()))
                 return true;
-        }
-        return false;
+ }
+ return hasExpired;
     }
 
     /// Null if the planner has not asked for them yet.

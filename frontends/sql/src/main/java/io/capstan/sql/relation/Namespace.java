@@ -1,6 +1,8 @@
 package io.capstan.sql.relation;
 
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.TypeContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,11 @@ public interface Namespace {
     /// The names as they were meant when the view was created.
     default Namespace forView(View view) {
         return this;
+    }
+
+    /// The relations as they were at this time, with the rows that they had.
+    default Namespace asOf(Expr time) {
+        throw SqlException.unsupported("AS OF SYSTEM TIME in a definition").at(time.position());
     }
 
     /// The number of the last column of a relation that `*` includes. In a view it stands only for

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.store.KvTransaction.LockMode;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
@@ -15,12 +16,8 @@ final class AdvisoryLockFunctions {
 
     static void register(FunctionRegistry registry) {
         FunctionRegistry keyed = registry.forTypes("int8", "int4, int4");
-        keyed.scalar("pg_advisory_lock(T) void", call -> await(call, Scope.SESSION));
-        keyed.scalar("pg_advisory_xact_lock(T) void", call -> await(call, Scope.TRANSACTION));
-        keyed.scalar("pg_try_advisory_lock(T) bool", call -> lock(call, Scope.SESSION, false));
-        keyed.scalar(
-                "pg_try_advisory_xact_lock(T) bool", call -> lock(call, Scope.TRANSACTION, false));
-        keyed.scalar("pg_advisory_unlock(T) bool", AdvisoryLockFunctions::unlock);
+        register(keyed, "(T)", LockMode.EXCLUSIVE);
+        register(keyed, "_shared(T)", LockMode.SHARED);
         registry.scalar(
                 "pg_advisory_unlock_all() void",
                 call -> {
@@ -31,30 +28,39 @@ final class AdvisoryLockFunctions {
                 });
     }
 
-    private static String await(Arguments call, Scope scope) {
-        lock(call, scope, true);
+    private static void register(FunctionRegistry keyed, String suffix, LockMode mode) {
+        for (Scope scope : Scope.values()) {
+            String name = (scope == Scope.SESSION ? "advisory_lock" : "advisory_xact_lock") + suffix;
+            keyed.scalar("pg_" + name + " void", call -> await(call, mode, scope));
+            keyed.scalar("pg_try_" + name + " bool", call -> lock(call, mode, scope, false));
+        }
+        keyed.scalar("pg_advisory_unlock" + suffix + " bool", call -> unlock(call, mode));
+    }
+
+    private static String await(Arguments call, LockMode mode, Scope scope) {
+        lock(call, mode, scope, true);
         return "";
     }
 
-    private static boolean lock(Arguments call, Scope scope, boolean waits) {
+    private static boolean lock(Arguments call, LockMode mode, Scope scope, boolean waits) {
         SessionContext context = SessionFunctions.context(call);
         AdvisoryLocks locks = context.state().advisoryLocks();
         if (!locks.discoverLoss(name(call)))
-            return locks.lock(name(call), scope, waits, context.transaction());
+            return locks.lock(name(call), mode, scope, waits, context.transaction());
         context.forbidRepetition(); // or it would take the lock anew without telling
         if (waits) throw AdvisoryLocks.loss();
         return warnOfLoss(call);
     }
 
-    private static boolean unlock(Arguments call) {
-        AdvisoryLocks locks = toUnlock(call);
+    private static boolean unlock(Arguments call, LockMode mode) {
+ AdvisoryLocks locks = toUnlock(call);
         if (locks.giveUpIfLost(name(call))) return warnOfLoss(call);
-        if (locks.unlock(name(call))) return true;
+        if (locks.unlock(name(call), mode)) return true;
         SessionFunctions.context(call)
                 .settings()
                 .notice(
                         Notice.warning(
-                                SqlState.WARNING, "you don't own a lock of type ExclusiveLock"));
+                                SqlState.WARNING, "you don't own a lock of type " + (mode == LockMode.SHARED ? "ShareLock" : "ExclusiveLock")));
         return false;
     }
 

@@ -26,6 +26,7 @@ import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
@@ -352,6 +353,12 @@ final class SessionContext implements WriteContext, PlanningContext {
         @Override
         public FunctionCatalog functions() {
             return SessionFunctions.CATALOG;
+        }
+
+        @Override
+        public Namespace asOf(Expr time) {
+            var context = (SessionContext) planning.orElseThrow();
+            return context.state().pastReads().names(time, context);
         }
     }
 }

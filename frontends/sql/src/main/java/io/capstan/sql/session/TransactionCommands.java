@@ -93,6 +93,10 @@ final class TransactionCommands {
             settings.set(prefix + "read_only", modes.readOnly().toString(), false);
         if (modes.deferrable() != null)
             settings.set(prefix + "deferrable", modes.deferrable().toString(), false);
+        if (modes.systemTime() == null) return;
+        if (prefix.startsWith("default"))
+            throw SqlException.unsupported("AS OF SYSTEM TIME for a whole session");
+        PastReads.beginTransaction(modes.systemTime(), session.context());
     }
 
     private String setConstraints(TransactionControl.SetConstraints set) {

@@ -41,6 +41,7 @@ final class TransactionState {
     private final TableLocks tableLocks;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final Cursors cursors;
+    private final PastReads pastReads = new PastReads();
     private final SessionNotifications notifications;
     private TransactionStatus status = TransactionStatus.IDLE;
     private DeferredChecks deferredChecks = new DeferredChecks();
@@ -92,7 +93,11 @@ final class TransactionState {
         return notifications;
     }
 
-    Cursors cursors() {
+    PastReads pastReads() {
+ return pastReads;
+}
+
+Cursors cursors() {
         return cursors;
     }
 
@@ -162,6 +167,11 @@ final class TransactionState {
         return started;
     }
 
+    void startWith(SqlTransaction transaction) {
+        settings.fixTransactionModes();
+        started = transaction;
+    }
+
     /// Rolls back the store's transaction; the session's transaction goes on.
     void abandonStore() {
         SqlTransaction abandoned = started;
@@ -189,6 +199,7 @@ final class TransactionState {
     boolean canSuspend() {
         return tableLocks.isEmpty()
                 && advisoryLocks.isEmpty()
+ && pastReads.isEmpty()
                 && notifications.pending().isEmpty()
                 && !cursors.isComputing()
                 && !statistics.waitsAtCommit()
@@ -219,6 +230,7 @@ final class TransactionState {
     void close() {
         cursors.rollbackTo(0);
         notifications.close();
+ pastReads.close();
         deferredChecks.close();
         abandonStore();
         tableLocks.releaseAll();
@@ -276,6 +288,7 @@ final class TransactionState {
         deferredChecks = new DeferredChecks();
         savepoints.clear();
         cursors.endTransaction(committed);
+ pastReads.close();
         tableLocks.releaseAll();
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);

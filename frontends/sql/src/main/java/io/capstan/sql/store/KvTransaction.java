@@ -30,6 +30,12 @@ public interface KvTransaction {
     /// Under READ COMMITTED, later reads use a new snapshot. No round trip.
     void beginStatement();
 
+    /// Makes the snapshot that of the commits before this millisecond. Only for a read-only
+    /// transaction under snapshot isolation, before its first read. No round trip.
+    default void readBefore(long unixMillis) {
+        throw new KvException(KvException.Kind.UNSUPPORTED, "this store cannot read the past");
+    }
+
     @Nullable Bytes get(String keyspace, Bytes key);
 
     /// The values of the keys, in the same order.

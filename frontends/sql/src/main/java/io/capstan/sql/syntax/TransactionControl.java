@@ -37,7 +37,8 @@ public sealed interface TransactionControl extends Statement {
     record Modes(
             @Nullable IsolationLevel isolation,
             @Nullable Boolean readOnly,
-            @Nullable Boolean deferrable) {}
+            @Nullable Boolean deferrable,
+ @Nullable Expr systemTime) {}
 
     /// The levels of the SQL standard.
     enum IsolationLevel {

@@ -10,6 +10,7 @@ import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -18,9 +19,11 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,6 +46,9 @@ public final class CatalogNamespace implements Namespace {
     private final Namespace builtIns;
     private final Map<Integer, Relation> relations = new LinkedHashMap<>();
 
+    /// What the tables are read through, if the names are those of an earlier time.
+    private @Nullable SqlTransaction past;
+
     /// `builtIns` has the functions and the relations of the system schemas.
     public CatalogNamespace(
             SqlCatalog catalog, List<String> searchPath, Database database, Namespace builtIns) {
@@ -62,6 +68,17 @@ public final class CatalogNamespace implements Namespace {
 
     public CatalogNamespace with(SqlCatalog otherCatalog) {
         return new CatalogNamespace(otherCatalog, searchPath, database, builtIns);
+    }
+
+    public CatalogNamespace readThrough(SqlTransaction earlier) {
+        CatalogNamespace names = with(earlier.catalog());
+        names.past = earlier;
+        return names;
+    }
+
+    @Override
+    public Namespace asOf(Expr time) {
+        return builtIns.asOf(time);
     }
 
     public SqlCatalog catalog() {
@@ -106,6 +123,14 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public Optional<Relation> relation(@Nullable String schema, String name) {
+        Optional<Relation> found = lookUp(schema, name);
+        if (past != null && found.isPresent() && found.get() instanceof VirtualTable)
+            throw SqlException.unsupported("reading \"" + name + "\" AS OF SYSTEM TIME")
+                    .withHint("BEGIN AS OF SYSTEM TIME shows the system tables of that time.");
+        return found;
+    }
+
+    private Optional<Relation> lookUp(@Nullable String schema, String name) {
         if (isSystemSchema(schema)) return builtIns.relation(schema, name);
         if (schema != null) return definition(schema, name).map(this::relation);
         Optional<Relation> found = builtIns.relation(SYSTEM_SCHEMA, name);
@@ -168,7 +193,7 @@ public final class CatalogNamespace implements Namespace {
         String schema = catalog.schema(definition.schemaOid()).name();
         return switch (definition) {
             case TableDefinition table ->
-                    new StoredTable(schema, table, lastVisibleColumn, builtIns);
+                    new StoredTable(schema, table, lastVisibleColumn, builtIns).readThrough(past);
             case SequenceDefinition sequence -> new SequenceTable(schema, sequence);
             case ViewDefinition view -> {
                 List<Column> columns =

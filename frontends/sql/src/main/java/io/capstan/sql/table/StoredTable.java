@@ -22,6 +22,7 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
     private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
     private final BitSet allColumns = new BitSet();
     private final int[] keyPositions;
+    private @Nullable SqlTransaction past;
 
     /// Without the indexes on expressions and the partial ones.
     public StoredTable(String schema, TableDefinition definition) {
@@ -85,6 +87,16 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
         }
         allColumns.set(0, columns.size());
         keyPositions = indexes.getFirst().parts().stream().mapToInt(Index.Part::column).toArray();
+    }
+
+    /// With a transaction, the table has the rows that it had at the time of that.
+    StoredTable readThrough(@Nullable SqlTransaction earlier) {
+        past = earlier;
+        return this;
+    }
+
+    public boolean isOfThePast() {
+        return past != null;
     }
 
     private void addRowId() {
@@ -188,7 +200,7 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
     public TableReader reader(StatementContext context) {
         return new StoredTableReader(
                 this,
-                ((TableContext) context).transaction().rows(definition),
+                (past == null ? ((TableContext) context).transaction() : past).rows(definition),
                 fetchSize,
                 context.memory(),
                 ((TableContext) context).pushdown());

@@ -50,7 +50,8 @@ public final class MemoryKvDatabase implements KvDatabase {
     private volatile boolean replicasAnswer = true;
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
-    final MemoryNotifications notifications = new MemoryNotifications();
+    final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>();
+ final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;

@@ -48,6 +48,14 @@ final class MemoryTransaction implements KvTransaction {
     }
 
     @Override
+    public void readBefore(long unixMillis) {
+        synchronized (database) {
+            var last = database.timeByUnixMillis.lowerEntry(unixMillis);
+            snapshot = last == null ? 0 : last.getValue();
+        }
+    }
+
+    @Override
     public void beginStatement() {
         synchronized (database) {
             if (isolation == Isolation.READ_COMMITTED) snapshot = database.time;
@@ -206,6 +214,7 @@ final class MemoryTransaction implements KvTransaction {
                 }
                 verify(read, scanned);
                 long time = ++database.time;
+ database.timeByUnixMillis.put(System.currentTimeMillis(), time);
                 writes.forEach((keyspace, rows) ->
                         rows.forEach((key, value) ->
                                 database.write(

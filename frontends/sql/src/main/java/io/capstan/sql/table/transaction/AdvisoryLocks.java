@@ -11,6 +11,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.KvTransaction.LockMode;
 import io.capstan.sql.store.WaitLimit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The exclusive advisory locks of one session.
+/// The advisory locks of one session.
 ///
 /// Each is a row lock of a transaction of its own, so it outlasts the session's transactions. The
 /// store can lose such a lock. So a holder also writes its token into an owner row, and verifies
@@ -40,29 +41,58 @@ public final class AdvisoryLocks {
         TRANSACTION
     }
 
-    private static final class HeldLock {
-        KvTransaction holder;
-        long sessionCount;
-        long countBeforeStatement;
+    /// How often a session has taken a lock in one mode.
+    private static final class Count {
+        long inSession;
+        long beforeStatement;
         boolean inTransaction;
+    }
+
+    /// The store cannot weaken a lock. So once it is exclusive, it stays so until all is released.
+    private static final class HeldLock {
+        final Count shared = new Count();
+        final Count exclusive = new Count();
+        KvTransaction holder;
+        LockMode mode;
         boolean confirmedInStatement = true;
 
         /// The session has been told. Its next request takes the lock anew.
         boolean lost;
 
-        HeldLock(KvTransaction holder) {
+        HeldLock(KvTransaction holder, LockMode mode) {
             this.holder = holder;
+            this.mode = mode;
+        }
+
+        Count count(LockMode of) {
+            return of == LockMode.SHARED ? shared : exclusive;
+        }
+
+        List<Count> counts() {
+            return List.of(shared, exclusive);
+        }
+
+        boolean isInSession() {
+            return shared.inSession > 0 || exclusive.inSession > 0;
+        }
+
+        boolean isUsed() {
+            return isInSession() || shared.inTransaction || exclusive.inTransaction;
         }
     }
 
     private final Database database;
     private final Bytes token;
+ private final AdvisoryOwners owners;
+ private final CurrentLimit limit;
     private final Map<Bytes, HeldLock> held = new LinkedHashMap<>();
 
     /// `token` tells this session from all others.
     public AdvisoryLocks(Database database, long token) {
         this.database = database;
         this.token = Bytes.ofLong(token);
+ owners = new AdvisoryOwners(database.keyspace(), this.token);
+ limit = new CurrentLimit();
     }
 
     public long token() {
@@ -78,9 +108,9 @@ public final class AdvisoryLocks {
     public boolean discoverLoss(Bytes name) {
         HeldLock lock = held.get(name);
         if (lock == null || lock.lost || lock.confirmedInStatement) return false;
-        KvTransaction restored = newHolder(name, false, database.waitLimit());
+        KvTransaction restored = newHolder(name, lock.mode, false);
         try {
-            lock.lost = isTaken(name);
+            lock.lost = database.computeSeparately(separate -> !owners.has(name, lock.mode, separate));
             lock.confirmedInStatement = true;
             if (restored == null || lock.lost) return lock.lost;
             lock.holder.rollback();
@@ -90,15 +120,6 @@ public final class AdvisoryLocks {
         } finally {
             if (restored != null) restored.rollback();
         }
-    }
-
-    private boolean isTaken(Bytes name) {
-        return database.computeSeparately(separate -> !owns(name, separate));
-    }
-
-    private boolean owns(Bytes name, KvTransaction reader) {
-        return Objects.equals(
-                token, reader.get(database.keyspace(), StorageKeys.advisoryOwner(name)));
     }
 
     public static SqlException loss() {
@@ -112,69 +133,85 @@ public final class AdvisoryLocks {
                 .withHint("Unlock, lock again, and repeat the work.");
     }
 
-    /// Returns false if another session has the lock and `waits` is false.
-    public boolean lock(Bytes name, Scope scope, boolean waits, SqlTransaction transaction) {
-        HeldLock before = held.get(name);
-        if ((before == null || before.lost)
-                && !acquire(name, waits, transaction.blocksOthers() || !held.isEmpty()))
-            return false;
-        HeldLock lock = Objects.requireNonNull(held.get(name));
-        if (scope == Scope.SESSION) lock.sessionCount++;
-        else lock.inTransaction = true;
+    /// Returns false if another session is in the way and `waits` is false.
+    public boolean lock(
+            Bytes name, LockMode mode, Scope scope, boolean waits, SqlTransaction transaction) {
+        HeldLock lock = held.get(name);
+        limit.beginWaitWithLocks(transaction.blocksOthers() || !held.isEmpty() ? database.unixMicros() : null);
+        if (lock == null || lock.lost) lock = acquire(name, mode, waits);
+        else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;
+        limit.beginWaitWithLocks(null);
+if (lock == null) return false;
+        if (scope == Scope.SESSION) lock.count(mode).inSession++;
+        else lock.count(mode).inTransaction = true;
         return true;
     }
 
-    private boolean acquire(Bytes name, boolean waits, boolean holdsLocks) {
+    private @Nullable HeldLock acquire(Bytes name, LockMode mode, boolean waits) {
         if (held.size() == MAX_LOCKS)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a session can hold at most %s advisory locks",
                     MAX_LOCKS);
-        WaitLimit limit =
-                holdsLocks
-                        ? new DeadlockLimit(database, database.unixMicros())
-                        : database.waitLimit();
-        KvTransaction holder = newHolder(name, waits, limit);
-        if (holder == null) return false;
+        HeldLock lost = held.get(name);
+        if (lost != null) lost.holder.rollback();
+        KvTransaction holder = newHolder(name, mode, waits);
+        if (holder == null) return null;
         try {
-            database.runSeparately(separate ->
-                    separate.put(database.keyspace(), StorageKeys.advisoryOwner(name), token));
+            database.runSeparately(separate -> owners.claim(name, mode, separate));
         } catch (RuntimeException failure) {
             holder.rollback();
             throw failure;
         }
-        HeldLock lost = held.put(name, new HeldLock(holder));
-        if (lost != null) lost.holder.rollback();
+        var lock = new HeldLock(holder, mode);
+        held.put(name, lock);
+        return lock;
+    }
+
+    private boolean strengthen(Bytes name, HeldLock lock, boolean waits) {
+        if (lock.mode == LockMode.EXCLUSIVE) return true;
+        if (!take(lock.holder, name, LockMode.EXCLUSIVE, waits)) return false;
+        database.runSeparately(separate -> owners.strengthen(name, separate));
+        lock.mode = LockMode.EXCLUSIVE;
         return true;
     }
 
-    /// A transaction that has the lock; null if another has it and `waits` is false.
-    private @Nullable KvTransaction newHolder(Bytes name, boolean waits, WaitLimit limit) {
+    /// A transaction that has the lock; null if another is in the way and `waits` is false.
+    private @Nullable KvTransaction newHolder(Bytes name, LockMode mode, boolean waits) {
         KvTransaction holder = database.store().begin(Isolation.READ_COMMITTED, false, null, limit);
+        boolean hasLock = false;
+        try {
+            hasLock = take(holder, name, mode, waits);
+            return hasLock ? holder : null;
+        } finally {
+            if (!hasLock) holder.rollback();
+        }
+    }
+
+    private boolean take(KvTransaction holder, Bytes name, LockMode mode, boolean waits) {
         try {
             Bytes key = StorageKeys.advisoryLock(name);
-            if (waits) holder.lock(database.keyspace(), key, LockMode.EXCLUSIVE);
-            else holder.lockNoWait(database.keyspace(), key, LockMode.EXCLUSIVE);
-            return holder;
-        } catch (RuntimeException failure) {
-            holder.rollback();
-            if (!waits
-                    && failure instanceof KvException refusal
-                    && refusal.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return null;
-            throw failure;
+            if (waits) holder.lock(database.keyspace(), key, mode);
+            else holder.lockNoWait(database.keyspace(), key, mode);
+            return true;
+        } catch (KvException refusal) {
+            if (!waits && refusal.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
+            throw refusal;
+        } finally {
+            limit.beginWaitWithLocks(null);
         }
     }
 
     public void beginStatement() {
         for (HeldLock lock : held.values()) {
-            lock.countBeforeStatement = lock.sessionCount;
+            for (Count count : lock.counts()) count.beforeStatement = count.inSession;
             lock.confirmedInStatement = false;
         }
     }
 
     /// Takes back what a statement has locked, before it is repeated. It has unlocked nothing.
     public void undoStatement() {
-        for (HeldLock lock : held.values()) lock.sessionCount = lock.countBeforeStatement;
+        for (HeldLock lock : held.values()) for (Count count : lock.counts()) count.inSession = count.beforeStatement;
         releaseUnused();
     }
 
@@ -182,12 +219,12 @@ public final class AdvisoryLocks {
     /// did.
     public boolean giveUpIfLost(Bytes name) {
         HeldLock lock = held.get(name);
-        if (lock == null || lock.sessionCount == 0) return false;
-        // An unlock must also work while the store cannot answer.
-        database.trySeparately(1, separate -> lock.lost |= !owns(name, separate));
+        if (lock == null || !lock.isInSession()) return false;
+ // An unlock must also work while the store cannot answer.
+        database.trySeparately(1, separate -> lock.lost |= !owners.has(name, lock.mode, separate));
         if (!lock.lost) return false;
-        lock.sessionCount = 0;
-        releaseUnused();
+        for (Count count : lock.counts()) count.inSession = 0;
+ releaseUnused();
         return true;
     }
 
@@ -199,10 +236,10 @@ public final class AdvisoryLocks {
     }
 
     /// Undoes one lock of the session's scope, and returns whether there was one.
-    public boolean unlock(Bytes name) {
+    public boolean unlock(Bytes name, LockMode mode) {
         HeldLock lock = held.get(name);
-        if (lock == null || lock.sessionCount == 0) return false;
-        lock.sessionCount--;
+        if (lock == null || lock.count(mode).inSession == 0) return false;
+ lock.count(mode).inSession--;
         releaseUnused();
         return true;
     }
@@ -210,8 +247,10 @@ public final class AdvisoryLocks {
     public void unlockAll(Scope scope) {
         if (held.isEmpty()) return;
         for (HeldLock lock : held.values()) {
-            if (scope == Scope.SESSION) lock.sessionCount = 0;
-            else lock.inTransaction = false;
+            for (Count count : lock.counts()) {
+if (scope == Scope.SESSION) count.inSession = 0;
+ else count.inTransaction = false;
+}
         }
         releaseUnused();
     }
@@ -221,43 +260,43 @@ public final class AdvisoryLocks {
     /// other work.
     public void verifyFor(@Nullable SqlTransaction transaction, boolean inBlock) {
         if (held.isEmpty()) return;
-        List<Bytes> keys = held.keySet().stream().map(StorageKeys::advisoryOwner).toList();
-        List<@Nullable Bytes> owners;
+        List<Bytes> keys = new ArrayList<>();
+ held.forEach((name, lock) -> keys.add(owners.row(name, lock.mode)));
+        List<@Nullable Bytes> tokens;
         if (transaction != null && transaction.writesOrLocks())
-            owners = transaction.store().lockAll(database.keyspace(), keys, LockMode.SHARED);
+            tokens = transaction.store().lockAll(database.keyspace(), keys, LockMode.SHARED);
         else if (inBlock)
-            owners =
-                    database.computeSeparately(
+            tokens = database.computeSeparately(
                             separate -> separate.getAll(database.keyspace(), keys));
         else return;
-        if (Collections.frequency(owners, token) < keys.size()) throw loss();
+        if (Collections.frequency(tokens, token) < keys.size()) throw loss();
     }
 
     private void releaseUnused() {
         new LinkedHashMap<>(held)
                 .forEach((name, lock) -> {
-                    if (lock.sessionCount > 0 || lock.inTransaction) return;
+                    if (lock.isUsed()) return;
                     held.remove(name);
-                    removeOwner(name);
-                    lock.holder.rollback();
+                    // If this fails, the next exclusive holder removes the row.
+ database.trySeparately(1, separate -> owners.remove(name, lock.mode, separate));
+ lock.holder.rollback();
                 });
     }
 
-    /// If this fails, the next holder overwrites the row.
-    private void removeOwner(Bytes name) {
-        database.trySeparately(
-                1,
-                separate -> {
-                    if (owns(name, separate))
-                        separate.delete(database.keyspace(), StorageKeys.advisoryOwner(name));
-                });
-    }
+    /// The limit of whatever wait of a holder is going on.
+    private final class CurrentLimit implements WaitLimit {
+        private @Nullable Long startMicros;
 
-    private record DeadlockLimit(Database database, long startMicros) implements WaitLimit {
+        /// Null if the session holds no other locks, or does not wait.
+        void beginWaitWithLocks(@Nullable Long waitStartMicros) {
+            startMicros = waitStartMicros;
+        }
+
         @Override
         public void check() {
             database.waitLimit().check();
-            if (database.unixMicros() - startMicros < MAX_WAIT_WITH_LOCKS_SECONDS * 1_000_000)
+            if (startMicros == null
+                    || database.unixMicros() - startMicros < MAX_WAIT_WITH_LOCKS_SECONDS * 1_000_000)
                 return;
             throw SqlErrors.of(
                             SqlState.DEADLOCK_DETECTED,

@@ -23,6 +23,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     }
 
     @Override
+ public void readBefore(long unixMillis) {
+store.readBefore(unixMillis);
+}
+
+@Override
     public void beginStatement() {
         store.beginStatement();
     }

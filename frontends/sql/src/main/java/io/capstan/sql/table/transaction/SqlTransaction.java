@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -64,6 +65,7 @@ public final class SqlTransaction {
     private boolean loadsInStatement;
     private boolean optimistic;
     private boolean hasSkippedLock;
+    private boolean readsThePast;
 
     public SqlTransaction(
             Database database,
@@ -79,6 +81,20 @@ public final class SqlTransaction {
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
         this.reads = new StatementReads(database.waitLimit());
+    }
+
+    /// A read-only transaction that sees the catalog and the rows of an earlier time.
+    public static SqlTransaction asOf(Database database, TableLocks tableLocks, long unixMillis) {
+        var past = new SqlTransaction(database, tableLocks, Isolation.SNAPSHOT, true, null);
+        try {
+            past.store.readBefore(unixMillis);
+            past.committed = database.readCatalog(past.store);
+            past.readsThePast = true;
+            return past;
+        } catch (RuntimeException failure) {
+            past.rollback();
+            throw failure;
+        }
     }
 
     public Database database() {
@@ -182,6 +198,8 @@ public final class SqlTransaction {
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
         if (keyspace.transactional()) return new TransactionalRows(this, table);
+        if (readsThePast)
+            throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
         if (inBlock) throw QuorumRows.refusalInBlock(table);
         verifyCatalogAtAnyReplica();
         return quorumRows.computeIfAbsent(
@@ -215,6 +233,7 @@ public final class SqlTransaction {
     /// A schema change takes the table lock at once, because it cannot repeat a statement that has
     /// met a fence in the middle of a load.
     public void dependOnLocks(TableDefinition table) {
+        if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         if (!TableVersionRow.existsFor(table)
                 || !(committed.entry(table.oid()).orElse(null) instanceof TableDefinition stored))
             return;

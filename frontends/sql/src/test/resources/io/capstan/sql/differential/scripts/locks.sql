@@ -1,0 +1,12 @@
+select pg_advisory_lock_shared(7001), pg_advisory_lock_shared(7001), pg_try_advisory_lock_shared(7001, 2);
+select objid, objsubid, mode, granted from pg_locks where locktype = 'advisory' and pid = pg_backend_pid();
+select pg_advisory_unlock(7001), pg_advisory_unlock_shared(7001), pg_advisory_unlock_shared(7001), pg_advisory_unlock_shared(7001);
+begin;
+select pg_advisory_xact_lock_shared(7002), pg_try_advisory_xact_lock_shared(7003, 1), pg_advisory_xact_lock(7001, 2);
+select pg_advisory_unlock_shared(7002);
+select pg_advisory_unlock_all();
+select count(distinct (classid, objid)) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid();
+commit;
+select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid();
+select pg_advisory_lock(7004), pg_advisory_lock_shared(7004), pg_advisory_unlock(7004), pg_advisory_unlock_shared(7004);
+select pg_advisory_lock_shared(null), pg_try_advisory_lock_shared(1, null);
