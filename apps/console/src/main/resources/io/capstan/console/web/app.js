@@ -15,7 +15,7 @@ import { Badge, Button, Failure, html } from './ui.js';
  */
 
 /** Each page is the default export of page.js in the folder of its name. */
-const TITLES = { overview: 'Overview', cluster: 'Cluster', keyspace: 'Key space', lab: 'Fault lab', consistency: 'Consistency', tables: 'Tables', sql: 'SQL', sagas: 'Sagas' };
+const TITLES = { overview: 'Overview', cluster: 'Cluster', keyspace: 'Key space', lab: 'Fault lab', consistency: 'Consistency', tables: 'Tables', sql: 'SQL', statements: 'Statements', sessions: 'Sessions', sagas: 'Sagas' };
 
 /** How often the page asks which SQL tables the key-value tables hold. */
 const NAMES_MILLIS = 5000;

@@ -6,6 +6,7 @@ import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.Signal;
+import io.capstan.sql.activity.StatementDirectory;
 import io.capstan.sql.store.WaitLimit;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,11 @@ record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, S
     }
 
     @Override
+ public StatementDirectory statements() {
+ return new ClusterStatements(local.statements(), peers);
+}
+
+@Override
     public void unregister(SessionActivity session) {
         local.remove(session);
     }

@@ -35,6 +35,7 @@ public final class NodeSessions {
     private final ProcessIds processIds = new ProcessIds(new SecureRandom().nextLong());
     private final SortedSet<NodeId> members = new ConcurrentSkipListSet<>();
     private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
+ private final NodeStatements statements = new NodeStatements();
 
     /// `self` is not asked before the first connection.
     public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit) {
@@ -47,7 +48,11 @@ public final class NodeSessions {
         members.add(node);
     }
 
-    String name() {
+    public NodeStatements statements() {
+ return statements;
+}
+
+String name() {
         return name;
     }
 

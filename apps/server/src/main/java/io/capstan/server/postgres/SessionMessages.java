@@ -131,17 +131,17 @@ final class SessionMessages {
                 in.text(), in.bytes(), in.bool(), LockGroup.Status.valueOf(in.text()), in.bytes());
     }
 
-    private static <T> List<T> list(WireReader in, Function<WireReader, T> element) {
+    static <T> List<T> list(WireReader in, Function<WireReader, T> element) {
         List<T> elements = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) elements.add(element.apply(in));
         return elements;
     }
 
-    private static String text(WireWriter out) {
+    static String text(WireWriter out) {
         return Base64.getEncoder().encodeToString(out.take().toArray());
     }
 
-    private static WireReader reader(String body) {
+    static WireReader reader(String body) {
         return new WireReader(Bytes.wrap(Base64.getDecoder().decode(body.strip())));
     }
 }

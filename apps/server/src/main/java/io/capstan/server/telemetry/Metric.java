@@ -187,6 +187,29 @@ enum Metric {
             "capstan.sql.statements.queued",
             "capstan_sql_statements_queued",
             "SQL statements that wait for a thread"),
+    SQL_COMPLETED(
+            Kind.COUNTER,
+            "capstan.sql.statements.completed",
+            "capstan_sql_statements_completed_total",
+            "SQL statements that have succeeded",
+            "kind"),
+    SQL_TIME(
+            Kind.COUNTER,
+            "capstan.sql.statements.time",
+            "capstan_sql_statements_time_seconds_total",
+            "the time that these have taken",
+            "kind"),
+    SQL_SLOW(
+            Kind.COUNTER,
+            "capstan.sql.statements.slow",
+            "capstan_sql_statements_slow_total",
+            "those that took longer than 1 ms, 10 ms, 100 ms, 1 s or 10 s",
+            "over"),
+    SQL_FAILED(
+            Kind.COUNTER,
+            "capstan.sql.statements.failed",
+            "capstan_sql_statements_failed_total",
+            "SQL statements that have ended with an error"),
     SAGAS_RUNNING(
             Kind.GAUGE,
             "capstan.saga.running",

@@ -271,7 +271,11 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    public void registerSqlThreads(Supplier<Number> busy, Supplier<Number> queued) {
+    public void registerSqlStatements(StatementCounts counts) {
+ new StatementMetrics(counts).bindTo(registry);
+}
+
+public void registerSqlThreads(Supplier<Number> busy, Supplier<Number> queued) {
         Gauge.builder(Metric.SQL_THREADS.key(), busy)
                 .description(Metric.SQL_THREADS.doc())
                 .register(registry);

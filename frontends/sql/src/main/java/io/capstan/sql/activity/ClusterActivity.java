@@ -23,6 +23,7 @@ public final class ClusterActivity {
     private @Nullable List<SessionReport> sessions;
     private @Nullable List<SessionReport> sessionsWithLocks;
     private @Nullable LockConflicts conflicts;
+ private @Nullable StatementReport statements;
 
     public ClusterActivity(SessionDirectory directory, WaitLimit limit, Consumer<String> warnings) {
         this.directory = directory;
@@ -40,6 +41,16 @@ public final class ClusterActivity {
     public List<SessionReport> sessionsWithLocks() {
         if (sessionsWithLocks == null) sessionsWithLocks = fetch(true);
         return sessionsWithLocks;
+    }
+
+    public StatementReport statements() {
+        if (statements == null) statements = directory.statements().totals(limit, this::warnOnce);
+        return statements;
+    }
+
+    public void resetStatements(StatementKey pattern, long unixMicros) {
+        directory.statements().reset(pattern, unixMicros, limit, this::warnOnce);
+        statements = null;
     }
 
     public LockConflicts conflicts() {

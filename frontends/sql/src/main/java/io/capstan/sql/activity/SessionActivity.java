@@ -39,6 +39,7 @@ public final class SessionActivity {
     private volatile Supplier<List<Integer>> writtenTables = List::of;
     private volatile boolean cancelled;
     private volatile boolean terminated;
+ private long idleMicros;
 
     public SessionActivity(OpenSessionRequest request, LongSupplier unixMicros) {
         this.request = request;
@@ -95,7 +96,8 @@ public final class SessionActivity {
         if (wasActive && before.query().equals(text)) return;
         if (!wasActive) cancelled = false;
         long now = unixMicros.getAsLong();
-        long transactionStart = before.transactionStartMicros();
+        if (!wasActive) idleMicros += now - before.stateChangeMicros();
+ long transactionStart = before.transactionStartMicros();
         progress =
                 new Progress(
                         State.ACTIVE,
@@ -103,6 +105,16 @@ public final class SessionActivity {
                         transactionStart == 0 ? now : transactionStart,
                         now,
                         now);
+    }
+
+    /// How long it has waited for its client so far.
+    public long idleMicros() {
+        return idleMicros;
+    }
+
+    /// The text without what follows PASSWORD in a statement about a role.
+    public static String withoutPassword(String text) {
+        return PASSWORD.matcher(text).replaceFirst("$1 <hidden>");
     }
 
     private static String shortened(String text) {
@@ -211,7 +223,7 @@ public final class SessionActivity {
     private static Progress withoutPassword(Progress progress) {
         return new Progress(
                 progress.state(),
-                PASSWORD.matcher(progress.query()).replaceFirst("$1 <hidden>"),
+                withoutPassword(progress.query()),
                 progress.transactionStartMicros(),
                 progress.queryStartMicros(),
                 progress.stateChangeMicros());

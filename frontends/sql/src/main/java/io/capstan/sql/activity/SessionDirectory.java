@@ -12,6 +12,8 @@ public interface SessionDirectory {
 
     void unregister(SessionActivity session);
 
+ StatementDirectory statements();
+
     List<SessionReport> sessions(boolean withLocks, WaitLimit limit, Consumer<String> warnings);
 
     Signal.Result send(Signal signal, WaitLimit limit, Consumer<String> warnings);

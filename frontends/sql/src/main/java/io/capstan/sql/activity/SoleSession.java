@@ -8,6 +8,12 @@ import java.util.function.Consumer;
 /// The directory of a session that runs without a server, and so knows no other session.
 public final class SoleSession implements SessionDirectory {
     private final List<SessionActivity> registered = new ArrayList<>();
+    private final StatementDirectory statements = new LocalStatements();
+
+    @Override
+    public StatementDirectory statements() {
+        return statements;
+    }
 
     @Override
     public void register(SessionActivity session) {

@@ -34,12 +34,19 @@ public final class Parser {
 
     /// Parses statements with semicolons between them, and leaves out the empty ones.
     public static List<Statement> parse(String text, Consumer<Notice> notices) {
+        return parse(text, notices, _ -> {});
+    }
+
+    /// `texts` receives the text of each statement.
+    public static List<Statement> parse(String text, Consumer<Notice> notices, Consumer<StatementText> texts) {
         var in = new Tokens(text, notices);
         List<Statement> statements = new ArrayList<>();
         while (!in.at(Token.Kind.END)) {
-            if (!in.accept(";")) {
-                in.add(statements, wholeStatement(in));
-            }
+            Token first = in.current();
+            boolean isEmpty = in.accept(";");
+            if (!isEmpty) in.add(statements, wholeStatement(in));
+            StatementText read = in.endStatement(first);
+            if (!isEmpty) texts.accept(read);
         }
         return Collections.unmodifiableList(statements);
     }

@@ -26,6 +26,7 @@ final class Tokens {
 
     private int consumedEnd;
     private int consumedCount;
+ private final Fingerprint fingerprint = new Fingerprint();
 
     Tokens(String text, Consumer<Notice> notices) {
         this.text = text;
@@ -73,6 +74,7 @@ final class Tokens {
         current = following();
         following = null;
         consumedEnd = consumed.end();
+ var _ = fingerprint.add(consumed);
         if (lexicalError != null) {
             throw lexicalError;
         }
@@ -211,6 +213,11 @@ final class Tokens {
     /// The text from a token to the last one consumed.
     String textSince(Token first) {
         return text.substring(first.start(), consumedEnd);
+    }
+
+    /// The statement from a token to the last one consumed. The next begins after this call.
+    StatementText endStatement(Token first) {
+        return new StatementText(text, first.start(), Math.max(first.start(), consumedEnd), fingerprint.take());
     }
 
     /// Refuses a feature if the word that introduces it comes next.

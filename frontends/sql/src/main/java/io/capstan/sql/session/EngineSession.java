@@ -9,6 +9,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
+import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.Command;
@@ -61,8 +62,9 @@ final class EngineSession implements SqlSession {
         context.activity().begin(text);
         defaults.beforeStatement();
         List<ParsedStatement> parsed = new ArrayList<>();
-        for (Statement statement : context.accounting().parse(text, context.settings()::notice))
-            parsed.add(new Parsed(this, statement, text.length()));
+        List<StatementText> texts = new ArrayList<>();
+        for (Statement statement : context.accounting().parse(text, context.settings()::notice, texts::add))
+            parsed.add(new Parsed(this, statement, texts.get(parsed.size())));
         return parsed;
     }
 
@@ -72,11 +74,12 @@ final class EngineSession implements SqlSession {
         if (text.length() > ShortStatements.MAX_TEXT_LENGTH || !defaults.areSettled()) return null;
         return offers.prepare(() -> {
             context.activity().begin(text);
+            List<StatementText> texts = new ArrayList<>(1);
             List<Statement> statements =
-                    context.accounting().parse(text, _ -> context.deadline().requireThread());
+                    context.accounting().parse(text, _ -> context.deadline().requireThread(), texts::add);
             if (statements.size() != 1 || !ShortStatements.isShort(statements.getFirst()))
                 return null;
-            var parsed = new Parsed(this, statements.getFirst(), text.length());
+            var parsed = new Parsed(this, statements.getFirst(), texts.getFirst());
             return parameterOids == null ? parsed.prepareOnce() : parsed.prepare(parameterOids);
         });
     }
@@ -130,7 +133,8 @@ final class EngineSession implements SqlSession {
     @Override
     public void fail() {
         context.deadline().stop();
-        context.beginAttempt(false);
+        context.directory().statements().failed();
+ context.beginAttempt(false);
         context.state().fail();
         becomeIdle();
     }
@@ -184,7 +188,7 @@ final class EngineSession implements SqlSession {
         }
     }
 
-    private record Parsed(EngineSession session, Statement statement, int textLength)
+    private record Parsed(EngineSession session, Statement statement, StatementText text)
             implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
@@ -193,13 +197,13 @@ final class EngineSession implements SqlSession {
                     .accounting()
                     .prepared(
                             statement,
-                            PlannedStatement.of(session, statement, types).fromText(textLength));
+                            PlannedStatement.of(session, statement, types).fromText(text));
         }
 
         @Override
         public PreparedStatement prepareOnce() {
             session.context.accounting().dropUnnamed();
-            return PlannedStatement.of(session, statement, null).fromText(textLength);
+            return PlannedStatement.of(session, statement, null).fromText(text);
         }
 
         private static SqlType type(int oid) {

@@ -6,6 +6,7 @@ import io.capstan.sql.memory.NodeMemory;
 import io.capstan.sql.memory.SessionMemory;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
@@ -71,7 +72,7 @@ final class MemoryAccounting {
     }
 
     /// Charges for the trees of a text before they exist.
-    List<Statement> parse(String text, Consumer<Notice> notices) {
+    List<Statement> parse(String text, Consumer<Notice> notices, Consumer<StatementText> texts) {
         textBytes = 0;
         recount();
         long tokens =
@@ -80,7 +81,7 @@ final class MemoryAccounting {
                         : Parser.countTokens(text);
         textBytes =
                 keepIfLarge(tokens * BYTES_PER_TOKEN + (long) text.length() * BYTES_PER_CHARACTER);
-        List<Statement> statements = Parser.parse(text, notices);
+        List<Statement> statements = Parser.parse(text, notices, texts);
         statementsInText = Math.max(1, statements.size());
         return statements;
     }

@@ -7,6 +7,7 @@ import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
@@ -37,6 +38,7 @@ final class PlannedStatement implements PreparedStatement {
     private @Nullable Plan plan;
     private boolean columnsFixed;
     private boolean isShort;
+ private @Nullable MeasuredStatement measured;
 
     private PlannedStatement(
             EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
@@ -63,9 +65,9 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     /// Makes it short if its syntax and its types allow that.
-    PlannedStatement fromText(int length) {
-        isShort =
-                length <= ShortStatements.MAX_TEXT_LENGTH
+    PlannedStatement fromText(StatementText text) {
+ measured = new MeasuredStatement(context, statement, text);
+ isShort = text.whole().length() <= ShortStatements.MAX_TEXT_LENGTH
                         && ShortStatements.isShort(statement)
                         && parameterTypes().size() <= MAX_SHORT_PARAMETERS
                         && parameterTypes().stream().noneMatch(PlannedStatement::mayNeedCatalog)
@@ -163,6 +165,22 @@ final class PlannedStatement implements PreparedStatement {
     StatementResult hasRun(StatementResult result) {
         columnsFixed = true;
         return result;
+    }
+
+    /// As in PostgreSQL, an EXECUTE counts under the text of its PREPARE, which itself does not.
+    void hasCompleted(long micros, long rows) {
+        if (measured == null) return;
+        measured.logIfSlow(micros);
+        if (statement instanceof Command.Prepare prepare) {
+            if (session.preparedStatements().get(prepare.name()) instanceof PlannedStatement named)
+                named.measured = measured;
+        } else if (statement instanceof Command.Execute execute
+                && session.preparedStatements().get(execute.name()) instanceof PlannedStatement named
+                && named.measured != null) {
+            named.measured.count(micros, rows);
+        } else {
+            measured.count(micros, rows);
+        }
     }
 
     private Plan firstPlan() {

@@ -28,6 +28,9 @@ final class StatementPortal implements Portal {
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
     private boolean begun;
+
+ /// When it began, by a clock that stands still while the session waits for its client.
+ private long startMicros;
     private @Nullable ShortRun shortRun;
 
     StatementPortal(
@@ -90,13 +93,16 @@ final class StatementPortal implements Portal {
         begun = true;
         context.forgetClusterActivity();
         context.deadline().start();
+ startMicros = context.deadline().startMicros() - context.activity().idleMicros();
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
         @Nullable Object[] row = null;
         try {
-            row = startOrResume().next();
+            StatementResult rows = startOrResume();
+ row = rows.next();
+ if (row == null && !ended) measure(rows);
             return row;
         } catch (KvException | MalformedDataException failure) {
             throw StoreErrors.translate(failure, context.database());
@@ -107,6 +113,11 @@ final class StatementPortal implements Portal {
                 end();
             }
         }
+    }
+
+    private void measure(StatementResult rows) {
+        long nowMicros = context.functions().clockUnixMicros() - context.activity().idleMicros();
+        statement.hasCompleted(Math.max(0, nowMicros - startMicros), rows.rowCount());
     }
 
     private StatementResult startOrResume() {
@@ -131,7 +142,8 @@ final class StatementPortal implements Portal {
 
     @Override
     public void close() {
-        if (result != null) result.close();
+        if (result != null && !ended) measure(result);
+ if (result != null) result.close();
         if (!ended) end();
     }
 

@@ -90,6 +90,14 @@ final class StatementResult {
         return tagCountsRows ? tag + " " + rowCount : tag;
     }
 
+    /// The number that ends the tag, or 0.
+    long rowCount() {
+        if (tagCountsRows) return rowCount;
+        int start = tag.length();
+        while (start > 0 && Character.isDigit(tag.charAt(start - 1))) start--;
+        return start == tag.length() ? 0 : Long.parseLong(tag, start, tag.length(), 10);
+    }
+
     long bufferedBytes() {
         return bufferedBytes;
     }

@@ -78,7 +78,8 @@ record StoredSettingCommands(SessionContext context) {
         if (set.values().isEmpty() && !command.fromCurrent()) return null;
         String value =
                 command.fromCurrent() ? context.settings().get(name) : SettingCommands.value(set);
-        Settings.requireStorable(name, value, role);
+        context.settings().requireRightToSet(name);
+ Settings.requireStorable(name, value, role);
         return value;
     }
 

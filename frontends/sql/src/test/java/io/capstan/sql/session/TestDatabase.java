@@ -134,7 +134,11 @@ public final class TestDatabase {
         return store;
     }
 
-    public TestClient client() {
+    public List<String> log() {
+ return directory.log;
+}
+
+public TestClient client() {
         return client;
     }
 

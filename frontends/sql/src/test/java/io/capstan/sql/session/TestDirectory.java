@@ -1,13 +1,17 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.activity.LocalStatements;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.Signal;
+import io.capstan.sql.activity.StatementDirectory;
+import io.capstan.sql.activity.StatementRun;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -15,6 +19,25 @@ import java.util.function.Consumer;
 final class TestDirectory implements SessionDirectory {
     private final Map<Integer, SessionActivity> open = new ConcurrentHashMap<>();
     private final AtomicInteger lastProcessId = new AtomicInteger();
+
+    final List<String> log = new CopyOnWriteArrayList<>();
+    private final StatementDirectory statements =
+            new LocalStatements() {
+                @Override
+                public synchronized void completed(StatementRun run) {
+                    super.completed(run);
+                }
+
+                @Override
+                public void log(String line) {
+                    log.add(line);
+                }
+            };
+
+    @Override
+    public StatementDirectory statements() {
+        return statements;
+    }
 
     int newProcessId() {
         return lastProcessId.incrementAndGet();

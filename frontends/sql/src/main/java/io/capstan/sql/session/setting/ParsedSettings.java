@@ -23,7 +23,8 @@ public record ParsedSettings(
         long statementTimeoutMillis,
         long lockTimeoutMillis,
         long idleTimeoutMillis,
-        long idleInTransactionTimeoutMillis) {
+        long idleInTransactionTimeoutMillis,
+ long logMinDurationMillis) {
 
     private static final Pattern SCHEMA = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"|([^,\\s]+)");
 
@@ -52,7 +53,12 @@ public record ParsedSettings(
                 millis.apply(Setting.STATEMENT_TIMEOUT),
                 millis.apply(Setting.LOCK_TIMEOUT),
                 millis.apply(Setting.IDLE_TIMEOUT),
-                millis.apply(Setting.IDLE_IN_TRANSACTION_TIMEOUT));
+                millis.apply(Setting.IDLE_IN_TRANSACTION_TIMEOUT),
+ logMinDuration(values.apply(Setting.LOG_MIN_DURATION)));
+    }
+
+    private static long logMinDuration(String value) {
+        return (long) Amount.LOG_DURATION.parse(Setting.LOG_MIN_DURATION, value);
     }
 
     private static List<String> schemas(String searchPath, String user) {

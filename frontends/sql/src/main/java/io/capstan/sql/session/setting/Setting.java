@@ -8,6 +8,7 @@ import static io.capstan.sql.session.setting.SettingType.READ_ONLY;
 import static io.capstan.sql.session.setting.SettingType.fixed;
 import static io.capstan.sql.session.setting.SettingType.oneOf;
 
+import io.capstan.sql.activity.StatementTable;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -106,10 +107,24 @@ public enum Setting implements SettingDefinition {
     IS_SUPERUSER("is_superuser", "on", READ_ONLY, "Whether the user may administer everything."),
     PASSWORD_ENCRYPTION(
             "password_encryption", "scram-sha-256", READ_ONLY, "How passwords are stored."),
+    STATEMENTS_MAX(
+            "pg_stat_statements.max",
+            Integer.toString(StatementTable.MAX_STATEMENTS),
+            READ_ONLY,
+            "The most statements of which a node keeps totals."),
+    STATEMENTS_TRACK(
+            "pg_stat_statements.track", "top", fixed("top"), "Only the clients' own statements count."),
+    PRELOADED_LIBRARIES(
+            "shared_preload_libraries", "pg_stat_statements", READ_ONLY, "What is built in."),
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),
     LC_CTYPE("lc_ctype", "C", READ_ONLY, "The locale of character classes."),
     LC_MESSAGES("lc_messages", "C", fixed("c|posix|en_.*"), "Messages are in English."),
     LOCK_TIMEOUT("lock_timeout", "0", DURATION, "How long a statement may wait for one lock."),
+    LOG_MIN_DURATION(
+            "log_min_duration_statement",
+            "-1",
+            Amount.LOG_DURATION,
+            "Statements that take at least this long are logged; -1 for none."),
     MAX_IDENTIFIER_LENGTH("max_identifier_length", "63", READ_ONLY, "The most bytes in a name."),
     MAX_INDEX_KEYS("max_index_keys", "32", READ_ONLY, "The most columns in an index."),
     REPLICATION_ROLE(

@@ -58,7 +58,8 @@ public final class Settings {
                 .forEach((name, value) ->
                         values.put(canonicalName(name), normalize(name, value, user)));
         values.put(Setting.SESSION_AUTHORIZATION.sqlName(), request.user());
-        chosenByClient = values.keySet();
+        request.settings().keySet().forEach(this::requireRightToSet);
+ chosenByClient = values.keySet();
         atConnection = snapshotOf(values, values);
         atTransactionStart = atConnection;
         current = atConnection;
@@ -130,6 +131,7 @@ public final class Settings {
         String key = canonicalName(name);
         SettingDefinition setting = Setting.find(name).orElse(null);
         if (setting instanceof Setting known && known.isReadOnly()) throw known.cannotChange();
+ requireRightToSet(name);
         String normalized =
                 value != null
                         ? normalize(name, value, user)
@@ -148,6 +150,15 @@ public final class Settings {
                                 ? current.session()
                                 : with(current.session(), key, normalized),
                         with(current.effective(), key, normalized)));
+    }
+
+    /// Otherwise a user could fill the node's log, or stay out of it.
+    public void requireRightToSet(String name) {
+        if (name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName()) && !isAdministrator.getAsBoolean())
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied to set parameter \"%s\"",
+                    Setting.LOG_MIN_DURATION.sqlName());
     }
 
     /// Throws unless new sessions of `role` can start with this value. Empty is every role.

@@ -1,0 +1,97 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.activity.SessionActivity;
+import io.capstan.sql.activity.StatementKey;
+import io.capstan.sql.activity.StatementRun;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.parser.StatementText;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TransactionControl;
+import java.math.BigDecimal;
+
+/// A statement of the client as `pg_stat_statements`, the metrics and the log know it. Statements
+/// inside functions and triggers count as a part of it.
+final class MeasuredStatement {
+    /// The rest of a longer text is not kept or logged.
+    private static final int MAX_KEPT_CHARACTERS = 2_048;
+
+    private static final int MAX_LOGGED_CHARACTERS = 8_192;
+
+    private final SessionContext context;
+    private final StatementText text;
+    private final StatementKey key;
+    private final StatementRun.Kind kind;
+    private final boolean hidesConstants;
+
+    MeasuredStatement(SessionContext context, Statement statement, StatementText text) {
+        this.context = context;
+        this.text = text;
+        kind = kindOf(statement);
+        hidesConstants = hidesConstants(statement);
+        long queryId = text.fingerprint();
+        if (!hidesConstants && !(statement instanceof TransactionControl))
+            queryId = 31 * queryId + text.text().hashCode();
+        key = new StatementKey(context.activity().user(), context.activity().database(), queryId);
+    }
+
+    /// PostgreSQL does so only for queries and changes of rows. These others often carry data too.
+    private static boolean hidesConstants(Statement statement) {
+        return statement instanceof Query
+                || statement instanceof Dml
+                || statement instanceof Command.Prepare
+                || statement instanceof Command.Execute
+                || statement instanceof Command.DeclareCursor
+                || statement instanceof Command.Notify
+                || statement instanceof Command.ChangeRoles;
+    }
+
+    private static StatementRun.Kind kindOf(Statement statement) {
+        return switch (statement instanceof Command.Prepare named ? named.statement() : statement) {
+            case Query _ -> StatementRun.Kind.SELECT;
+            case Dml.Insert _ -> StatementRun.Kind.INSERT;
+            case Dml.Update _ -> StatementRun.Kind.UPDATE;
+            case Dml.Delete _ -> StatementRun.Kind.DELETE;
+            case TransactionControl.Commit _ -> StatementRun.Kind.COMMIT;
+            case TransactionControl.Rollback _ -> StatementRun.Kind.ROLLBACK;
+            default -> StatementRun.Kind.OTHER;
+        };
+    }
+
+    void count(long micros, long rows) {
+        context.directory()
+                .statements()
+                .completed(new StatementRun(key, kind, this::query, micros, rows));
+    }
+
+    private String query() {
+        return shortened(
+                hidesConstants ? text.withoutConstants(MAX_KEPT_CHARACTERS) : text.text(),
+                MAX_KEPT_CHARACTERS);
+    }
+
+    /// Follows `log_min_duration_statement`.
+    void logIfSlow(long micros) {
+        long leastMillis = context.settings().parsed().logMinDurationMillis();
+        if (leastMillis < 0 || micros < leastMillis * 1000) return;
+        String shown =
+                SessionActivity.withoutPassword(shortened(text.text(), MAX_LOGGED_CHARACTERS));
+        context.directory()
+                .statements()
+                .log(
+                        SqlErrors.format(
+                                "duration: %s ms  user=%s database=%s pid=%s  statement: %s",
+                                BigDecimal.valueOf(micros, 3),
+                                key.user(),
+                                key.database(),
+                                context.activity().processId(),
+                                shown));
+    }
+
+    private static String shortened(String text, int length) {
+        if (text.length() <= length) return text;
+        return text.substring(0, length - (Character.isLowSurrogate(text.charAt(length)) ? 1 : 0));
+    }
+}
