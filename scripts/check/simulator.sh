@@ -22,6 +22,8 @@ three-phase   2   10 paxos --ops 300 --workload 3pc
 three-phase   1   10 primary_backup --ops 300 --workload 3pc --policy ack=sync
 three-phase   1    6 raft --ops 300 --workload sql-3pc --reshard
 sql           1  300 raft --ops 400 --workload sql
+sql           1   40 raft --ops 200 --workload sql-sessions
+sql           1   40 raft --ops 200 --reshard --workload sql-sessions
 staged        1  100 raft --ops 200 --reshard --workload sql-staged
 staged        1   10 raft --ops 200 --reshard --policy partitioning=directory --workload sql-staged
 staged        1    8 paxos --ops 200 --workload sql-staged

@@ -78,7 +78,8 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
  public void readBefore(long unixMillis) {
- transaction.readAt(HybridTime.ofMillis(Math.max(2, unixMillis)).previous());
+ HybridTime time = HybridTime.ofMillis(Math.max(2, unixMillis)).previous();
+ keyspaces.runOnAnyThread(() -> transaction.readAt(time));
 }
 
 @Override

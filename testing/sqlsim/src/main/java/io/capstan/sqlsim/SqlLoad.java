@@ -28,6 +28,7 @@ import io.capstan.sqlsim.program.Program;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.Seats;
 import io.capstan.sqlsim.program.SequenceValues;
+import io.capstan.sqlsim.program.SessionPrograms;
 import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlAttempt;
 import io.capstan.sqlsim.program.SqlAudit;
@@ -92,15 +93,19 @@ final class SqlLoad implements ClientLoad {
     private boolean ready;
     private boolean stopped;
 
-    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, boolean hasDirectories) {
-        this.simulation = simulation;
+    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, boolean hasDirectories, boolean runsSessionPrograms) {
+ this.simulation = simulation;
         this.run = run;
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, this::reportDefect);
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
-        tenants.ifPresent(programs::add);
+        if (runsSessionPrograms) {
+ programs.subList(1, programs.size()).clear();
+ programs.addAll(SessionPrograms.all());
+}
+tenants.ifPresent(programs::add);
         if (run.stages()) programs.add(new ManyRows());
         restores = new Restores(run, changesPolicies, hasDirectories);
         splits =

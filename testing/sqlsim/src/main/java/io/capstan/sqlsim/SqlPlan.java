@@ -21,6 +21,7 @@ import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Restores;
+import io.capstan.sqlsim.program.SessionPrograms;
 import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
@@ -37,16 +38,18 @@ import java.util.stream.Stream;
 /// @param hasDirectories whether it also has a directory table, whose partitions move
 /// @param threePhase whether most sessions commit in three phases
 /// @param stages whether most sessions stage even a few writes
+/// @param runsSessionPrograms whether the [SessionPrograms] replace all others but the bank
 public record SqlPlan(
         Optional<Isolation> isolation,
         boolean reshards,
         boolean hasDirectories,
         boolean threePhase,
-        boolean stages)
-        implements ExternalWorkload {
+        boolean stages,
+ boolean runsSessionPrograms) implements ExternalWorkload {
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
     private static final String STAGED_NAME = "sql-staged";
+ private static final String SESSIONS_NAME = "sql-sessions";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`,
     /// `nodes-healing`, `feeds` and `regions`.
@@ -65,7 +68,8 @@ public record SqlPlan(
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME)
                 && !workload.equals(THREE_PHASE_NAME)
-                && !workload.equals(STAGED_NAME))
+                && !workload.equals(SESSIONS_NAME)
+ && !workload.equals(STAGED_NAME))
             return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(
@@ -75,7 +79,8 @@ public record SqlPlan(
                         overrides.reshard(),
                         overrides.hasDirectories(),
                         workload.equals(THREE_PHASE_NAME),
-                        workload.equals(STAGED_NAME)));
+                        workload.equals(STAGED_NAME),
+ workload.equals(SESSIONS_NAME)));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -101,7 +106,8 @@ public record SqlPlan(
     @Override
     public List<CoverageMark> marks() {
         List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
-        if (reshards) marks.addAll(List.of(Splits.Mark.values()));
+        if (runsSessionPrograms) marks = new ArrayList<>(List.of(SessionPrograms.Mark.values()));
+ if (reshards) marks.addAll(List.of(Splits.Mark.values()));
         if (stages) marks.addAll(List.of(ManyRows.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
         return marks;
@@ -121,14 +127,13 @@ public record SqlPlan(
                         : random.pick(List.of(Isolation.values()).reversed());
         return new SqlLoad(
                 run,
-                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages),
-                hasDirectories);
+                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages), hasDirectories, runsSessionPrograms);
     }
 
     @Override
     public String toString() {
         return "--workload "
-                + (threePhase ? THREE_PHASE_NAME : stages ? STAGED_NAME : NAME)
+                + (threePhase ? THREE_PHASE_NAME : stages ? STAGED_NAME : runsSessionPrograms ? SESSIONS_NAME : NAME)
                 + isolation.map(level -> " --isolation " + level.label()).orElse("");
     }
 }

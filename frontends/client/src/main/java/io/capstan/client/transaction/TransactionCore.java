@@ -114,14 +114,13 @@ public final class TransactionCore {
 
     public void readAt(HybridTime time) {
         requireReady();
-        if (!requests.options.readOnly()
-                || requests.options.isolation() == Isolation.READ_COMMITTED
+        if (requests.options.isolation() == Isolation.READ_COMMITTED
                 || buffer.hasReads()
                 || time.equals(HybridTime.ZERO)
                 || time.millis() > id().startMillis() + MAX_LEAD_MILLIS)
             throw new TransactionFailure(
                     ErrorCode.MALFORMED,
-                    "only a read-only transaction above READ COMMITTED can choose the time of its"
+                    "only a transaction above READ COMMITTED can choose the time of its"
                             + " snapshot, before its first read, and only a past one");
         reads.pin(time);
     }

@@ -11,6 +11,8 @@ import io.capstan.client.saga.SagaStep;
 import io.capstan.client.saga.SqlStatement;
 import io.capstan.core.Bytes;
 import io.capstan.sim.run.ScenarioFile;
+import io.capstan.sql.api.Portal;
+import io.capstan.sql.api.SqlSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -277,6 +279,29 @@ abstract class BrowserCases {
             browser.enter(control);
         browser.awaitText("No rows.");
         assertThat(demo.get(key)).isEmpty();
+    }
+
+    @Test
+    void statementsAndSessionsAreListedAndTheirTextStaysText() throws IOException {
+        SqlSession session = cluster.openSql();
+        try {
+            Portal portal =
+                    session.parse("SELECT 42 AS \"<b id=injected>\"")
+                            .getFirst()
+                            .prepareOnce()
+                            .bind(new Object[0]);
+            assertThat(portal.next()).containsExactly(42L);
+ portal.close();
+            session.sync();
+            browser.enter("Sessions");
+            browser.awaitText("SELECT 42 AS \"<b id=injected>\"");
+            inspectOnAllScreens("sessions");
+            browser.enter("Statements");
+            browser.awaitText("SELECT $1 AS \"<b id=injected>\"");
+            inspectOnAllScreens("statements");
+        } finally {
+            session.close();
+        }
     }
 
     @Test

@@ -4,10 +4,16 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.console.Console;
 import io.capstan.console.access.RequestGuard;
 import io.capstan.console.lab.SampleTables;
+import io.capstan.core.trace.TraceContext;
 import io.capstan.server.Addresses;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.config.ConsoleSettings;
 import io.capstan.server.local.LocalCluster;
+import io.capstan.server.postgres.ClusterSessions;
+import io.capstan.server.security.Caller;
+import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SilentClient;
+import io.capstan.sql.api.SqlSession;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -56,6 +63,13 @@ final class ConsoleCluster implements AutoCloseable {
 
     void mount(int number, ConsoleSettings settings) {
         Console.mount(node(number), settings);
+    }
+
+    /// A session on the second node.
+    SqlSession openSql() {
+        ClusterSessions sessions = node(2).runner().sqlSessions();
+        var request = new OpenSessionRequest("shop", "capstan", Map.of(), sessions.newProcessId());
+        return sessions.open(request, Caller.INTERNAL, new SilentClient(() -> false), () -> TraceContext.NONE);
     }
 
     String url(int number) {

@@ -7,6 +7,7 @@ import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.notification.Notification;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +172,11 @@ public final class SqlConnection {
         }
     }
 
-    public boolean isInBlock() {
+    public @Nullable Notification nextNotification() {
+ return session.nextNotification();
+}
+
+public boolean isInBlock() {
         return session.transactionStatus() != TransactionStatus.IDLE;
     }
 
