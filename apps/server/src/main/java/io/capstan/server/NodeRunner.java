@@ -236,7 +236,7 @@ public final class NodeRunner implements AutoCloseable {
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
             metrics.registerSqlMemory(sqlSessions.memory());
- metrics.registerSqlStatements(openSessions.statements());
+            metrics.registerSqlStatements(openSessions.statements());
             sagas =
                     register(
                             new NodeSagas(

@@ -77,12 +77,12 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
- public void readBefore(long unixMillis) {
- HybridTime time = HybridTime.ofMillis(Math.max(2, unixMillis)).previous();
- keyspaces.runOnAnyThread(() -> transaction.readAt(time));
-}
+    public void readBefore(long unixMillis) {
+        HybridTime time = HybridTime.ofMillis(Math.max(2, unixMillis)).previous();
+        keyspaces.runOnAnyThread(() -> transaction.readAt(time));
+    }
 
-@Override
+    @Override
     public void beginStatement() {
         waiter.forgetSuspended();
         transaction.beginStatement();

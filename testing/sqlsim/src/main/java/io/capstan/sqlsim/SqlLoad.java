@@ -93,8 +93,12 @@ final class SqlLoad implements ClientLoad {
     private boolean ready;
     private boolean stopped;
 
-    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, boolean hasDirectories, boolean runsSessionPrograms) {
- this.simulation = simulation;
+    SqlLoad(
+            ExternalWorkload.Run simulation,
+            SqlRun run,
+            boolean hasDirectories,
+            boolean runsSessionPrograms) {
+        this.simulation = simulation;
         this.run = run;
         world = simulation.world();
         random = run.random();
@@ -102,10 +106,10 @@ final class SqlLoad implements ClientLoad {
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
         if (runsSessionPrograms) {
- programs.subList(1, programs.size()).clear();
- programs.addAll(SessionPrograms.all());
-}
-tenants.ifPresent(programs::add);
+            programs.subList(1, programs.size()).clear();
+            programs.addAll(SessionPrograms.all());
+        }
+        tenants.ifPresent(programs::add);
         if (run.stages()) programs.add(new ManyRows());
         restores = new Restores(run, changesPolicies, hasDirectories);
         splits =

@@ -45,11 +45,12 @@ public record SqlPlan(
         boolean hasDirectories,
         boolean threePhase,
         boolean stages,
- boolean runsSessionPrograms) implements ExternalWorkload {
+        boolean runsSessionPrograms)
+        implements ExternalWorkload {
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
     private static final String STAGED_NAME = "sql-staged";
- private static final String SESSIONS_NAME = "sql-sessions";
+    private static final String SESSIONS_NAME = "sql-sessions";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`,
     /// `nodes-healing`, `feeds` and `regions`.
@@ -69,7 +70,7 @@ public record SqlPlan(
         if (!workload.equals(NAME)
                 && !workload.equals(THREE_PHASE_NAME)
                 && !workload.equals(SESSIONS_NAME)
- && !workload.equals(STAGED_NAME))
+                && !workload.equals(STAGED_NAME))
             return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(
@@ -80,7 +81,7 @@ public record SqlPlan(
                         overrides.hasDirectories(),
                         workload.equals(THREE_PHASE_NAME),
                         workload.equals(STAGED_NAME),
- workload.equals(SESSIONS_NAME)));
+                        workload.equals(SESSIONS_NAME)));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -107,7 +108,7 @@ public record SqlPlan(
     public List<CoverageMark> marks() {
         List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
         if (runsSessionPrograms) marks = new ArrayList<>(List.of(SessionPrograms.Mark.values()));
- if (reshards) marks.addAll(List.of(Splits.Mark.values()));
+        if (reshards) marks.addAll(List.of(Splits.Mark.values()));
         if (stages) marks.addAll(List.of(ManyRows.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
         return marks;
@@ -127,13 +128,17 @@ public record SqlPlan(
                         : random.pick(List.of(Isolation.values()).reversed());
         return new SqlLoad(
                 run,
-                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages), hasDirectories, runsSessionPrograms);
+                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages),
+                hasDirectories,
+                runsSessionPrograms);
     }
 
     @Override
     public String toString() {
         return "--workload "
-                + (threePhase ? THREE_PHASE_NAME : stages ? STAGED_NAME : runsSessionPrograms ? SESSIONS_NAME : NAME)
+                + (threePhase
+                        ? THREE_PHASE_NAME
+                        : stages ? STAGED_NAME : runsSessionPrograms ? SESSIONS_NAME : NAME)
                 + isolation.map(level -> " --isolation " + level.label()).orElse("");
     }
 }

@@ -23,11 +23,11 @@ record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, S
     }
 
     @Override
- public StatementDirectory statements() {
- return new ClusterStatements(local.statements(), peers);
-}
+    public StatementDirectory statements() {
+        return new ClusterStatements(local.statements(), peers);
+    }
 
-@Override
+    @Override
     public void unregister(SessionActivity session) {
         local.remove(session);
     }

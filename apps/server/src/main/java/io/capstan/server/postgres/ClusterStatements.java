@@ -43,7 +43,8 @@ record ClusterStatements(NodeStatements local, PeerSessions peers) implements St
     }
 
     @Override
-    public void reset(StatementKey pattern, long unixMicros, WaitLimit limit, Consumer<String> warnings) {
+    public void reset(
+            StatementKey pattern, long unixMicros, WaitLimit limit, Consumer<String> warnings) {
         local.reset(pattern, unixMicros);
         peers.ask(
                 SessionPages.RESET_STATEMENTS,

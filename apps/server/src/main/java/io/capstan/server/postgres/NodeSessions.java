@@ -35,7 +35,7 @@ public final class NodeSessions {
     private final ProcessIds processIds = new ProcessIds(new SecureRandom().nextLong());
     private final SortedSet<NodeId> members = new ConcurrentSkipListSet<>();
     private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
- private final NodeStatements statements = new NodeStatements();
+    private final NodeStatements statements = new NodeStatements();
 
     /// `self` is not asked before the first connection.
     public NodeSessions(String name, Supplier<NodeId> self, Optional<AuditLog> audit) {
@@ -49,10 +49,10 @@ public final class NodeSessions {
     }
 
     public NodeStatements statements() {
- return statements;
-}
+        return statements;
+    }
 
-String name() {
+    String name() {
         return name;
     }
 

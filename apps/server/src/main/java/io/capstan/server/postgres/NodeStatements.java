@@ -17,7 +17,8 @@ import java.util.Objects;
 public final class NodeStatements implements StatementCounts {
     private final StatementTable table =
             new StatementTable(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
-    private final long[] boundMicros = SLOW_BOUNDS.stream().mapToLong(bound -> bound.toMillis() * 1000).toArray();
+    private final long[] boundMicros =
+            SLOW_BOUNDS.stream().mapToLong(bound -> bound.toMillis() * 1000).toArray();
     private final long[] slowCounts = new long[boundMicros.length];
     private final Map<StatementRun.Kind, Sums> byKind = new EnumMap<>(StatementRun.Kind.class);
     private long failures;
@@ -44,7 +45,8 @@ public final class NodeStatements implements StatementCounts {
         Sums sums = sums(run.kind());
         sums.count++;
         sums.micros += run.micros();
-        for (int i = 0; i < boundMicros.length && run.micros() > boundMicros[i]; i++) slowCounts[i]++;
+        for (int i = 0; i < boundMicros.length && run.micros() > boundMicros[i]; i++)
+            slowCounts[i]++;
         return table.addIfKnown(run);
     }
 
@@ -65,22 +67,22 @@ public final class NodeStatements implements StatementCounts {
     }
 
     @Override
- public synchronized long completedCount(StatementRun.Kind kind) {
+    public synchronized long completedCount(StatementRun.Kind kind) {
         return sums(kind).count;
     }
 
     @Override
- public synchronized double seconds(StatementRun.Kind kind) {
+    public synchronized double seconds(StatementRun.Kind kind) {
         return (double) sums(kind).micros / 1e6;
     }
 
     @Override
- public synchronized long slowerThan(Duration bound) {
+    public synchronized long slowerThan(Duration bound) {
         return slowCounts[SLOW_BOUNDS.indexOf(bound)];
     }
 
     @Override
- public synchronized long failures() {
+    public synchronized long failures() {
         return failures;
     }
 }

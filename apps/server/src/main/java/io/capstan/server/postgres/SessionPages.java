@@ -19,8 +19,8 @@ public record SessionPages(NodeSessions sessions, boolean isSecure) {
     static final String LIST_WITH_LOCKS = PATH + "locks";
     static final String SIGNAL = PATH + "signal";
     static final String STATEMENTS = PATH + "statements";
- static final String RESET_STATEMENTS = PATH + "reset-statements";
- static final String NODE_HEADER = "Capstan-Node";
+    static final String RESET_STATEMENTS = PATH + "reset-statements";
+    static final String NODE_HEADER = "Capstan-Node";
 
     /// Hashing the locks of large transactions must not hold up the admin thread.
     public CompletionStage<AdminResponse> handle(AdminQuery query) {
@@ -37,8 +37,8 @@ public record SessionPages(NodeSessions sessions, boolean isSecure) {
             case LIST -> ok(SessionMessages.encode(sessions.report(false)));
             case LIST_WITH_LOCKS -> ok(SessionMessages.encode(sessions.report(true)));
             case SIGNAL -> signal(query.body());
- case STATEMENTS -> ok(StatementMessages.encode(sessions.statements().report()));
- case RESET_STATEMENTS -> resetStatements(query.body());
+            case STATEMENTS -> ok(StatementMessages.encode(sessions.statements().report()));
+            case RESET_STATEMENTS -> resetStatements(query.body());
             default ->
                     AdminResponse.error(
                             AdminResponse.NOT_FOUND,

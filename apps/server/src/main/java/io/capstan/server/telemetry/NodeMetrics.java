@@ -272,10 +272,10 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     public void registerSqlStatements(StatementCounts counts) {
- new StatementMetrics(counts).bindTo(registry);
-}
+        new StatementMetrics(counts).bindTo(registry);
+    }
 
-public void registerSqlThreads(Supplier<Number> busy, Supplier<Number> queued) {
+    public void registerSqlThreads(Supplier<Number> busy, Supplier<Number> queued) {
         Gauge.builder(Metric.SQL_THREADS.key(), busy)
                 .description(Metric.SQL_THREADS.doc())
                 .register(registry);

@@ -233,8 +233,8 @@ public final class Transaction implements AutoCloseable {
         port.run(core::beginStatement);
     }
 
-    /// Makes this time the snapshot. Only for a transaction above READ COMMITTED, before
-    /// its first read. A read fails with `CAP-1202` if the versions of that time are gone.
+    /// Makes this time the snapshot. Only for a transaction above READ COMMITTED, before its first
+    /// read. A read fails with `CAP-1202` if the versions of that time are gone.
     public void readAt(HybridTime time) {
         port.run(() -> core.readAt(time));
     }

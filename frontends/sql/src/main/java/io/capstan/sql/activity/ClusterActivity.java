@@ -23,7 +23,7 @@ public final class ClusterActivity {
     private @Nullable List<SessionReport> sessions;
     private @Nullable List<SessionReport> sessionsWithLocks;
     private @Nullable LockConflicts conflicts;
- private @Nullable StatementReport statements;
+    private @Nullable StatementReport statements;
 
     public ClusterActivity(SessionDirectory directory, WaitLimit limit, Consumer<String> warnings) {
         this.directory = directory;

@@ -18,7 +18,8 @@ public class LocalStatements implements StatementDirectory {
     }
 
     @Override
-    public void reset(StatementKey pattern, long unixMicros, WaitLimit limit, Consumer<String> warnings) {
+    public void reset(
+            StatementKey pattern, long unixMicros, WaitLimit limit, Consumer<String> warnings) {
         table.reset(pattern, unixMicros);
     }
 }

@@ -39,7 +39,7 @@ public final class SessionActivity {
     private volatile Supplier<List<Integer>> writtenTables = List::of;
     private volatile boolean cancelled;
     private volatile boolean terminated;
- private long idleMicros;
+    private long idleMicros;
 
     public SessionActivity(OpenSessionRequest request, LongSupplier unixMicros) {
         this.request = request;
@@ -97,7 +97,7 @@ public final class SessionActivity {
         if (!wasActive) cancelled = false;
         long now = unixMicros.getAsLong();
         if (!wasActive) idleMicros += now - before.stateChangeMicros();
- long transactionStart = before.transactionStartMicros();
+        long transactionStart = before.transactionStartMicros();
         progress =
                 new Progress(
                         State.ACTIVE,

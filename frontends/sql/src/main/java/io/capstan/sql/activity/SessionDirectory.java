@@ -12,7 +12,7 @@ public interface SessionDirectory {
 
     void unregister(SessionActivity session);
 
- StatementDirectory statements();
+    StatementDirectory statements();
 
     List<SessionReport> sessions(boolean withLocks, WaitLimit limit, Consumer<String> warnings);
 

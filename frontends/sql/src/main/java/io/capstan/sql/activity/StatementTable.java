@@ -38,7 +38,8 @@ public final class StatementTable {
         Entry entry = entries.get(run.key());
         if (entry == null) return false;
         entry.totals =
-                entry.totals.plus(StatementTotals.ofOneRun(run.key(), "", run.micros(), run.rows()));
+                entry.totals.plus(
+                        StatementTotals.ofOneRun(run.key(), "", run.micros(), run.rows()));
         entry.usage++;
         return true;
     }
@@ -61,7 +62,9 @@ public final class StatementTable {
 
     public StatementReport report() {
         return new StatementReport(
-                entries.values().stream().map(entry -> entry.totals).toList(), evictions, resetMicros);
+                entries.values().stream().map(entry -> entry.totals).toList(),
+                evictions,
+                resetMicros);
     }
 
     public void reset(StatementKey pattern, long unixMicros) {

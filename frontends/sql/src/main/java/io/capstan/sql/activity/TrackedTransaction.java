@@ -195,11 +195,11 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
- public void readBefore(long unixMillis) {
-store.readBefore(unixMillis);
-}
+    public void readBefore(long unixMillis) {
+        store.readBefore(unixMillis);
+    }
 
-@Override
+    @Override
     public void beginStatement() {
         store.beginStatement();
     }

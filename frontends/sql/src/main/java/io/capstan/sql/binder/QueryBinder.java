@@ -23,7 +23,7 @@ record QueryBinder(BindingState state, Scope scope) {
 
     private BoundQuery bind(Query query, boolean keepsUnknowns) {
         Scope names = SystemTime.of(query).map(time -> asOf(time, query)).orElse(scope);
- Scope inner = WithBinder.bind(state, names, query.with());
+        Scope inner = WithBinder.bind(state, names, query.with());
         int levels = query.body() instanceof Query.SetOperation ? 1 : SELECT_DEPTH;
         state.descend(levels);
         var select = new SelectBinder(state, inner, query, keepsUnknowns);
@@ -43,9 +43,11 @@ record QueryBinder(BindingState state, Scope scope) {
         if (!query.locking().isEmpty())
             throw SqlException.unsupported("locking rows AS OF SYSTEM TIME").at(time.position());
         if (query.with() != null
-                && query.with().tables().stream().anyMatch(table -> table.statement() instanceof Dml))
+                && query.with().tables().stream()
+                        .anyMatch(table -> table.statement() instanceof Dml))
             throw SqlException.unsupported("changing rows AS OF SYSTEM TIME").at(time.position());
         state.planner.estimates().expire();
-        return new Scope(scope, scope.namespace().asOf(time), VisibleNames.NONE, List.of(), List.of());
+        return new Scope(
+                scope, scope.namespace().asOf(time), VisibleNames.NONE, List.of(), List.of());
     }
 }

@@ -38,7 +38,8 @@ public final class Parser {
     }
 
     /// `texts` receives the text of each statement.
-    public static List<Statement> parse(String text, Consumer<Notice> notices, Consumer<StatementText> texts) {
+    public static List<Statement> parse(
+            String text, Consumer<Notice> notices, Consumer<StatementText> texts) {
         var in = new Tokens(text, notices);
         List<Statement> statements = new ArrayList<>();
         while (!in.at(Token.Kind.END)) {

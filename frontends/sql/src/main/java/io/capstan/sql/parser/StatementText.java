@@ -29,7 +29,8 @@ public record StatementText(String whole, int start, int end, long fingerprint) 
             result.append(text, copied, constantStart).append('$').append(++number);
             copied = token.end();
         }
-        return result.append(text, copied, tokens.isEmpty() ? 0 : tokens.getLast().end()).toString();
+        return result.append(text, copied, tokens.isEmpty() ? 0 : tokens.getLast().end())
+                .toString();
     }
 
     /// The parser has not checked the numbers in a statement that it refuses.

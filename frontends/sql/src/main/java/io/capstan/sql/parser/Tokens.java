@@ -26,7 +26,7 @@ final class Tokens {
 
     private int consumedEnd;
     private int consumedCount;
- private final Fingerprint fingerprint = new Fingerprint();
+    private final Fingerprint fingerprint = new Fingerprint();
 
     Tokens(String text, Consumer<Notice> notices) {
         this.text = text;
@@ -74,7 +74,7 @@ final class Tokens {
         current = following();
         following = null;
         consumedEnd = consumed.end();
- var _ = fingerprint.add(consumed);
+        var _ = fingerprint.add(consumed);
         if (lexicalError != null) {
             throw lexicalError;
         }
@@ -106,7 +106,8 @@ final class Tokens {
 
     /// Whether this word comes after the [#following] token.
     boolean isFollowingBefore(String word) {
-        String rest = text.substring(following().end(), Math.min(text.length(), following().end() + 256));
+        String rest =
+                text.substring(following().end(), Math.min(text.length(), following().end() + 256));
         return rest.stripLeading().regionMatches(true, 0, word, 0, word.length());
     }
 
@@ -217,7 +218,8 @@ final class Tokens {
 
     /// The statement from a token to the last one consumed. The next begins after this call.
     StatementText endStatement(Token first) {
-        return new StatementText(text, first.start(), Math.max(first.start(), consumedEnd), fingerprint.take());
+        return new StatementText(
+                text, first.start(), Math.max(first.start(), consumedEnd), fingerprint.take());
     }
 
     /// Refuses a feature if the word that introduces it comes next.

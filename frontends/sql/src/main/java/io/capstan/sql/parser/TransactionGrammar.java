@@ -57,8 +57,8 @@ final class TransactionGrammar {
             if (in.acceptPhrase("isolation", "level")) {
                 isolation = isolationLevel(in);
             } else if (SystemTimeGrammar.isAt(in)) {
- systemTime = SystemTimeGrammar.time(in);
- } else if (in.accept("read")) {
+                systemTime = SystemTimeGrammar.time(in);
+            } else if (in.accept("read")) {
                 readOnly = in.expectAny("only", "write").equals("only");
             } else {
                 deferrable = !in.accept("not");

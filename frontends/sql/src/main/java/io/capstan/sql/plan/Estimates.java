@@ -25,10 +25,10 @@ public final class Estimates {
     private boolean hasExpired;
 
     public boolean hasExpired() {
- return hasExpired;
-}
+        return hasExpired;
+    }
 
-/// The plan is good for one run only.
+    /// The plan is good for one run only.
     public void expire() {
         hasExpired = true;
     }
@@ -39,8 +39,8 @@ public final class Estimates {
             Consulted earlier = consulted.get(i);
             if (context.statisticsOf(earlier.table()).differsMuchFrom(earlier.statistics()))
                 return true;
- }
- return hasExpired;
+        }
+        return hasExpired;
     }
 
     /// Null if the planner has not asked for them yet.

@@ -30,7 +30,8 @@ final class AdvisoryLockFunctions {
 
     private static void register(FunctionRegistry keyed, String suffix, LockMode mode) {
         for (Scope scope : Scope.values()) {
-            String name = (scope == Scope.SESSION ? "advisory_lock" : "advisory_xact_lock") + suffix;
+            String name =
+                    (scope == Scope.SESSION ? "advisory_lock" : "advisory_xact_lock") + suffix;
             keyed.scalar("pg_" + name + " void", call -> await(call, mode, scope));
             keyed.scalar("pg_try_" + name + " bool", call -> lock(call, mode, scope, false));
         }
@@ -53,14 +54,18 @@ final class AdvisoryLockFunctions {
     }
 
     private static boolean unlock(Arguments call, LockMode mode) {
- AdvisoryLocks locks = toUnlock(call);
+        AdvisoryLocks locks = toUnlock(call);
         if (locks.giveUpIfLost(name(call))) return warnOfLoss(call);
         if (locks.unlock(name(call), mode)) return true;
         SessionFunctions.context(call)
                 .settings()
                 .notice(
                         Notice.warning(
-                                SqlState.WARNING, "you don't own a lock of type " + (mode == LockMode.SHARED ? "ShareLock" : "ExclusiveLock")));
+                                SqlState.WARNING,
+                                "you don't own a lock of type "
+                                        + (mode == LockMode.SHARED
+                                                ? "ShareLock"
+                                                : "ExclusiveLock")));
         return false;
     }
 

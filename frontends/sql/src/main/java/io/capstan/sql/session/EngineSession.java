@@ -63,7 +63,8 @@ final class EngineSession implements SqlSession {
         defaults.beforeStatement();
         List<ParsedStatement> parsed = new ArrayList<>();
         List<StatementText> texts = new ArrayList<>();
-        for (Statement statement : context.accounting().parse(text, context.settings()::notice, texts::add))
+        for (Statement statement :
+                context.accounting().parse(text, context.settings()::notice, texts::add))
             parsed.add(new Parsed(this, statement, texts.get(parsed.size())));
         return parsed;
     }
@@ -76,7 +77,8 @@ final class EngineSession implements SqlSession {
             context.activity().begin(text);
             List<StatementText> texts = new ArrayList<>(1);
             List<Statement> statements =
-                    context.accounting().parse(text, _ -> context.deadline().requireThread(), texts::add);
+                    context.accounting()
+                            .parse(text, _ -> context.deadline().requireThread(), texts::add);
             if (statements.size() != 1 || !ShortStatements.isShort(statements.getFirst()))
                 return null;
             var parsed = new Parsed(this, statements.getFirst(), texts.getFirst());
@@ -134,7 +136,7 @@ final class EngineSession implements SqlSession {
     public void fail() {
         context.deadline().stop();
         context.directory().statements().failed();
- context.beginAttempt(false);
+        context.beginAttempt(false);
         context.state().fail();
         becomeIdle();
     }

@@ -64,7 +64,8 @@ final class PastReads {
 
     private static SqlTransaction open(long unixMillis, SessionContext context) {
         try {
-            return SqlTransaction.asOf(context.database(), context.state().tableLocks(), unixMillis);
+            return SqlTransaction.asOf(
+                    context.database(), context.state().tableLocks(), unixMillis);
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.SNAPSHOT_TOO_OLD) throw failure;
             throw SqlErrors.of(
@@ -102,8 +103,7 @@ final class PastReads {
             value =
                     TextFormat.parse(
                             isInterval(text) ? SqlType.INTERVAL : SqlType.TIMESTAMPTZ, text, types);
-        else if (!(value instanceof Interval))
-            value = asInstant(value, bound.type(), time, types);
+        else if (!(value instanceof Interval)) value = asInstant(value, bound.type(), time, types);
         return value instanceof Interval ago
                 ? DateTimes.plus(now, ago, types.timeZone())
                 : (long) value;

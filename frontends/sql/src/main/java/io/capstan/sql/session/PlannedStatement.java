@@ -38,7 +38,7 @@ final class PlannedStatement implements PreparedStatement {
     private @Nullable Plan plan;
     private boolean columnsFixed;
     private boolean isShort;
- private @Nullable MeasuredStatement measured;
+    private @Nullable MeasuredStatement measured;
 
     private PlannedStatement(
             EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
@@ -66,8 +66,9 @@ final class PlannedStatement implements PreparedStatement {
 
     /// Makes it short if its syntax and its types allow that.
     PlannedStatement fromText(StatementText text) {
- measured = new MeasuredStatement(context, statement, text);
- isShort = text.whole().length() <= ShortStatements.MAX_TEXT_LENGTH
+        measured = new MeasuredStatement(context, statement, text);
+        isShort =
+                text.whole().length() <= ShortStatements.MAX_TEXT_LENGTH
                         && ShortStatements.isShort(statement)
                         && parameterTypes().size() <= MAX_SHORT_PARAMETERS
                         && parameterTypes().stream().noneMatch(PlannedStatement::mayNeedCatalog)
@@ -175,7 +176,8 @@ final class PlannedStatement implements PreparedStatement {
             if (session.preparedStatements().get(prepare.name()) instanceof PlannedStatement named)
                 named.measured = measured;
         } else if (statement instanceof Command.Execute execute
-                && session.preparedStatements().get(execute.name()) instanceof PlannedStatement named
+                && session.preparedStatements().get(execute.name())
+                        instanceof PlannedStatement named
                 && named.measured != null) {
             named.measured.count(micros, rows);
         } else {

@@ -24,7 +24,8 @@ final class ShortStatements {
         if (statement instanceof Query query) return isShort(query);
         if (statement instanceof Dml dml)
             return dml.with() == null && arePlain(dml.returning()) && isShort(dml);
-        return (statement instanceof TransactionControl.Begin begin && begin.modes().systemTime() == null)
+        return (statement instanceof TransactionControl.Begin begin
+                        && begin.modes().systemTime() == null)
                 || statement instanceof TransactionControl.Commit
                 || statement instanceof TransactionControl.Rollback;
     }

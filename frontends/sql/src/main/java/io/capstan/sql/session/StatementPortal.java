@@ -29,8 +29,9 @@ final class StatementPortal implements Portal {
     private boolean lastBeforeSync;
     private boolean begun;
 
- /// When it began, by a clock that stands still while the session waits for its client.
- private long startMicros;
+    /// When it began, by a clock that stands still while the session waits for its client.
+    private long startMicros;
+
     private @Nullable ShortRun shortRun;
 
     StatementPortal(
@@ -93,7 +94,7 @@ final class StatementPortal implements Portal {
         begun = true;
         context.forgetClusterActivity();
         context.deadline().start();
- startMicros = context.deadline().startMicros() - context.activity().idleMicros();
+        startMicros = context.deadline().startMicros() - context.activity().idleMicros();
     }
 
     @Override
@@ -101,8 +102,8 @@ final class StatementPortal implements Portal {
         @Nullable Object[] row = null;
         try {
             StatementResult rows = startOrResume();
- row = rows.next();
- if (row == null && !ended) measure(rows);
+            row = rows.next();
+            if (row == null && !ended) measure(rows);
             return row;
         } catch (KvException | MalformedDataException failure) {
             throw StoreErrors.translate(failure, context.database());
@@ -143,7 +144,7 @@ final class StatementPortal implements Portal {
     @Override
     public void close() {
         if (result != null && !ended) measure(result);
- if (result != null) result.close();
+        if (result != null) result.close();
         if (!ended) end();
     }
 

@@ -79,7 +79,7 @@ record StoredSettingCommands(SessionContext context) {
         String value =
                 command.fromCurrent() ? context.settings().get(name) : SettingCommands.value(set);
         context.settings().requireRightToSet(name);
- Settings.requireStorable(name, value, role);
+        Settings.requireStorable(name, value, role);
         return value;
     }
 

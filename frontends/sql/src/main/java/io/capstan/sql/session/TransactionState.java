@@ -94,10 +94,10 @@ final class TransactionState {
     }
 
     PastReads pastReads() {
- return pastReads;
-}
+        return pastReads;
+    }
 
-Cursors cursors() {
+    Cursors cursors() {
         return cursors;
     }
 
@@ -199,7 +199,7 @@ Cursors cursors() {
     boolean canSuspend() {
         return tableLocks.isEmpty()
                 && advisoryLocks.isEmpty()
- && pastReads.isEmpty()
+                && pastReads.isEmpty()
                 && notifications.pending().isEmpty()
                 && !cursors.isComputing()
                 && !statistics.waitsAtCommit()
@@ -230,7 +230,7 @@ Cursors cursors() {
     void close() {
         cursors.rollbackTo(0);
         notifications.close();
- pastReads.close();
+        pastReads.close();
         deferredChecks.close();
         abandonStore();
         tableLocks.releaseAll();
@@ -288,7 +288,7 @@ Cursors cursors() {
         deferredChecks = new DeferredChecks();
         savepoints.clear();
         cursors.endTransaction(committed);
- pastReads.close();
+        pastReads.close();
         tableLocks.releaseAll();
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);

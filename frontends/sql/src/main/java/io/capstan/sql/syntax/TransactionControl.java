@@ -38,7 +38,7 @@ public sealed interface TransactionControl extends Statement {
             @Nullable IsolationLevel isolation,
             @Nullable Boolean readOnly,
             @Nullable Boolean deferrable,
- @Nullable Expr systemTime) {}
+            @Nullable Expr systemTime) {}
 
     /// The levels of the SQL standard.
     enum IsolationLevel {

@@ -44,21 +44,39 @@ final class StatementViews {
                         .lookup(
                                 "userid",
                                 OID,
-                                (objects, row) -> ServerTables.roleOid(objects, row.totals().key().user()))
-                        .column("dbid", OID, row -> ServerTables.databaseOid(row.totals().key().database()))
+                                (objects, row) ->
+                                        ServerTables.roleOid(objects, row.totals().key().user()))
+                        .column(
+                                "dbid",
+                                OID,
+                                row -> ServerTables.databaseOid(row.totals().key().database()))
                         .flags(true, "toplevel")
-                        .column("queryid", INT8, row -> row.isVisible() ? row.totals().key().queryId() : null)
+                        .column(
+                                "queryid",
+                                INT8,
+                                row -> row.isVisible() ? row.totals().key().queryId() : null)
                         .column(
                                 "query",
                                 TEXT,
-                                row -> row.isVisible() ? row.totals().query() : "<insufficient privilege>");
-        addZeros(view, "plans total_plan_time min_plan_time max_plan_time mean_plan_time stddev_plan_time");
+                                row ->
+                                        row.isVisible()
+                                                ? row.totals().query()
+                                                : "<insufficient privilege>");
+        addZeros(
+                view,
+                "plans total_plan_time min_plan_time max_plan_time mean_plan_time stddev_plan_time");
         view.column("calls", INT8, row -> row.totals().calls())
-                .column("total_exec_time", FLOAT8, row -> (double) row.totals().totalMicros() / 1000)
+                .column(
+                        "total_exec_time",
+                        FLOAT8,
+                        row -> (double) row.totals().totalMicros() / 1000)
                 .column("min_exec_time", FLOAT8, row -> (double) row.totals().minMicros() / 1000)
                 .column("max_exec_time", FLOAT8, row -> (double) row.totals().maxMicros() / 1000)
                 .column("mean_exec_time", FLOAT8, row -> row.totals().meanMicros() / 1000)
-                .column("stddev_exec_time", FLOAT8, row -> row.totals().standardDeviationMicros() / 1000)
+                .column(
+                        "stddev_exec_time",
+                        FLOAT8,
+                        row -> row.totals().standardDeviationMicros() / 1000)
                 .column("rows", INT8, row -> row.totals().rows());
         addZeros(
                 view,
@@ -87,7 +105,10 @@ final class StatementViews {
                         12_902,
                         objects -> Stream.of(objects.session().clusterActivity().statements()))
                 .column("dealloc", INT8, StatementReport::evictions)
-                .column("stats_reset", TIMESTAMPTZ, report -> ActivityView.timestamp(report.resetMicros()))
+                .column(
+                        "stats_reset",
+                        TIMESTAMPTZ,
+                        report -> ActivityView.timestamp(report.resetMicros()))
                 .build();
     }
 
@@ -95,7 +116,8 @@ final class StatementViews {
         SystemSession reader = objects.session();
         boolean seesAll = isAdministrator(reader);
         return reader.clusterActivity().statements().statements().stream()
-                .map(totals -> new Row(totals, seesAll || totals.key().user().equals(reader.user())));
+                .map(totals ->
+                        new Row(totals, seesAll || totals.key().user().equals(reader.user())));
     }
 
     private static boolean isAdministrator(SystemSession session) {
@@ -110,16 +132,22 @@ final class StatementViews {
                     "permission denied for function pg_stat_statements_reset");
         ClusterActivity cluster = objects.session().clusterActivity();
         long queryId = call.count() > 2 ? call.int8(2) : 0;
-        for (String user : names(call, 0, StatementKey::user, name -> ServerTables.roleOid(objects, name)))
-            for (String database : names(call, 1, StatementKey::database, ServerTables::databaseOid))
+        for (String user :
+                names(call, 0, StatementKey::user, name -> ServerTables.roleOid(objects, name)))
+            for (String database :
+                    names(call, 1, StatementKey::database, ServerTables::databaseOid))
                 cluster.resetStatements(
-                        new StatementKey(user, database, queryId), call.context().clockUnixMicros());
+                        new StatementKey(user, database, queryId),
+                        call.context().clockUnixMicros());
         return "";
     }
 
     /// The names among the statements that have the argument as their oid; the empty one for 0.
     private static List<String> names(
-            Arguments call, int argument, Function<StatementKey, String> name, ToIntFunction<String> oid) {
+            Arguments call,
+            int argument,
+            Function<StatementKey, String> name,
+            ToIntFunction<String> oid) {
         if (call.count() <= argument || call.int8(argument) == 0) return List.of("");
         ClusterActivity cluster = CatalogObjects.of(call.context()).session().clusterActivity();
         return cluster.statements().statements().stream()

@@ -18,7 +18,7 @@ public final class SystemCatalog {
                             SummaryViews.all(),
                             StatisticsViews.all(),
                             ProgressViews.all(),
- StatementViews.all(),
+                            StatementViews.all(),
                             EmptyTables.all(),
                             StandardRelationViews.all(),
                             StandardConstraintViews.all())

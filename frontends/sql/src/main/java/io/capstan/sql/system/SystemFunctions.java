@@ -40,7 +40,7 @@ public final class SystemFunctions {
         functions.addAbsentFeatures();
         ServerFunctions.register(registry.stable());
         SizeFunctions.register(registry.stable());
- StatementViews.register(registry);
+        StatementViews.register(registry);
         PrivilegeFunctions.register(registry.stable());
     }
 

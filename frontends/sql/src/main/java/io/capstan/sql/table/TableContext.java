@@ -28,7 +28,8 @@ public interface TableContext extends StatementContext {
     /// same snapshot.
     default void useRows(List<Relation> relations) {
         for (Relation relation : relations) {
-            if (relation instanceof StoredTable table && !table.isOfThePast()) transaction().useRows(table.definition());
+            if (relation instanceof StoredTable table && !table.isOfThePast())
+                transaction().useRows(table.definition());
         }
     }
 }

@@ -16,7 +16,8 @@ class StatementTotalsTest {
 
     @BeforeEach
     void reset() {
-        db.execute("create table t (id int primary key, v text); select pg_stat_statements_reset()");
+        db.execute(
+                "create table t (id int primary key, v text); select pg_stat_statements_reset()");
     }
 
     private List<String> totals() {
@@ -77,7 +78,11 @@ class StatementTotalsTest {
             for (long queryId : List.of(id, -1L))
                 table.add(
                         new StatementRun(
-                                new StatementKey("u", "d", queryId), StatementRun.Kind.OTHER, () -> "", 1, 0),
+                                new StatementKey("u", "d", queryId),
+                                StatementRun.Kind.OTHER,
+                                () -> "",
+                                1,
+                                0),
                         "");
         assertThat(table.report().statements())
                 .hasSizeLessThanOrEqualTo(StatementTable.MAX_STATEMENTS)

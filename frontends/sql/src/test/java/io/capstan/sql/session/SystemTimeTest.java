@@ -26,14 +26,18 @@ class SystemTimeTest {
         assertThat(db.rows("select * from t" + then + "where v = 'b'")).containsExactly("2|b");
         assertThat(db.rows("with c as (table w) select (select count(*) from t) from c x" + then))
                 .containsExactly("2", "2");
-        assertThat(db.rows("select v from t as of system time '-0.1 ms'")).containsExactly("changed");
+        assertThat(db.rows("select v from t as of system time '-0.1 ms'"))
+                .containsExactly("changed");
     }
 
     @Test
     void thePastCanBeComparedWithThePresent() {
         assertThat(db.rows("select id from t" + then + "except select id from t"))
                 .containsExactly("2");
-        db.execute("update t set v = old.v from (select * from t" + then + ") old where old.id = t.id");
+        db.execute(
+                "update t set v = old.v from (select * from t"
+                        + then
+                        + ") old where old.id = t.id");
         assertThat(db.rows("table t")).containsExactly("1|a");
     }
 

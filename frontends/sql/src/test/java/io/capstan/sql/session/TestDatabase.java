@@ -135,10 +135,10 @@ public final class TestDatabase {
     }
 
     public List<String> log() {
- return directory.log;
-}
+        return directory.log;
+    }
 
-public TestClient client() {
+    public TestClient client() {
         return client;
     }
 

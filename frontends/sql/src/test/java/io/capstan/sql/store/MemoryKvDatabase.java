@@ -51,7 +51,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
     final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>();
- final MemoryNotifications notifications = new MemoryNotifications();
+    final MemoryNotifications notifications = new MemoryNotifications();
     long roundTrips;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;

@@ -214,7 +214,7 @@ final class MemoryTransaction implements KvTransaction {
                 }
                 verify(read, scanned);
                 long time = ++database.time;
- database.timeByUnixMillis.put(System.currentTimeMillis(), time);
+                database.timeByUnixMillis.put(System.currentTimeMillis(), time);
                 writes.forEach((keyspace, rows) ->
                         rows.forEach((key, value) ->
                                 database.write(

@@ -291,7 +291,7 @@ abstract class BrowserCases {
                             .prepareOnce()
                             .bind(new Object[0]);
             assertThat(portal.next()).containsExactly(42L);
- portal.close();
+            portal.close();
             session.sync();
             browser.enter("Sessions");
             browser.awaitText("SELECT 42 AS \"<b id=injected>\"");
@@ -308,7 +308,7 @@ abstract class BrowserCases {
     void sqlRunsAndItsTablesCanBeEdited() throws IOException {
         browser.enter("SQL");
         browser.type(
-                "Statements",
+                "Script",
                 """
                 CREATE TABLE "My notes" (id int PRIMARY KEY, "<b id=injected>" text);
                 INSERT INTO "My notes" VALUES (1, $$%s$$), (2, NULL) RETURNING *;\

@@ -69,7 +69,8 @@ final class ConsoleCluster implements AutoCloseable {
     SqlSession openSql() {
         ClusterSessions sessions = node(2).runner().sqlSessions();
         var request = new OpenSessionRequest("shop", "capstan", Map.of(), sessions.newProcessId());
-        return sessions.open(request, Caller.INTERNAL, new SilentClient(() -> false), () -> TraceContext.NONE);
+        return sessions.open(
+                request, Caller.INTERNAL, new SilentClient(() -> false), () -> TraceContext.NONE);
     }
 
     String url(int number) {

@@ -173,10 +173,10 @@ public final class SqlConnection {
     }
 
     public @Nullable Notification nextNotification() {
- return session.nextNotification();
-}
+        return session.nextNotification();
+    }
 
-public boolean isInBlock() {
+    public boolean isInBlock() {
         return session.transactionStatus() != TransactionStatus.IDLE;
     }
 

@@ -44,7 +44,9 @@ final class NotificationLaws {
             if (outcome == OperationOutcome.OK) message.acknowledgedNanos = run.nowNanos();
             message.hasFailed = outcome == OperationOutcome.FAIL;
             if (message.hasFailed && message.wasReceived)
-                run.report(ViolationCollector.FEED, number + " was received, but its transaction has failed");
+                run.report(
+                        ViolationCollector.FEED,
+                        number + " was received, but its transaction has failed");
         });
         return number;
     }
@@ -80,10 +82,12 @@ final class NotificationLaws {
         boolean received(long number) {
             run.trace("session " + session + " is notified of " + number);
             Sent message = sent.get(number);
-            if (message == null || message.hasFailed) return violates(number, "which was rolled back");
+            if (message == null || message.hasFailed)
+                return violates(number, "which was rolled back");
             message.wasReceived = true;
             if (has(number)) return violates(number, "a second time");
-            if (message.acknowledgedNanos < askedNanos) return violates(number, "from before its LISTEN");
+            if (message.acknowledgedNanos < askedNanos)
+                return violates(number, "from before its LISTEN");
             sent.forEach((other, its) -> {
                 if (its.commitBeganNanos > begunNanos
                         && its.acknowledgedNanos < message.commitBeganNanos
@@ -96,12 +100,22 @@ final class NotificationLaws {
 
         private void requireSameOrder(long number, Listener other) {
             int place = other.order.indexOf(number);
-            if (place >= 0 && !Collections.disjoint(order, other.order.subList(place, other.order.size())))
-                violates(number, "after " + order + ", but session " + other.session + " has " + other.order);
+            if (place >= 0
+                    && !Collections.disjoint(order, other.order.subList(place, other.order.size())))
+                violates(
+                        number,
+                        "after "
+                                + order
+                                + ", but session "
+                                + other.session
+                                + " has "
+                                + other.order);
         }
 
         private boolean violates(long number, String how) {
-            run.report(ViolationCollector.FEED, "session " + session + " has received " + number + " " + how);
+            run.report(
+                    ViolationCollector.FEED,
+                    "session " + session + " has received " + number + " " + how);
             return false;
         }
     }

@@ -55,7 +55,9 @@ final class Notifications implements Program {
         attempt.execute("NOTIFY news, '" + -number + "'");
         attempt.execute("ROLLBACK TO s");
         attempt.pause();
-        attempt.execute("INSERT INTO notices VALUES (0, $1) ON CONFLICT (id) DO UPDATE SET value = $1", number);
+        attempt.execute(
+                "INSERT INTO notices VALUES (0, $1) ON CONFLICT (id) DO UPDATE SET value = $1",
+                number);
         attempt.execute("SELECT pg_notify('news', $1::text)", number);
         if (attempt.run.random().chance(0.1)) attempt.rollBackAtEnd();
         laws.willCommit(number, attempt.run);
@@ -65,7 +67,8 @@ final class Notifications implements Program {
         SqlRun run = attempt.run;
         SqlConnection connection = run.connect(attempt.connection().process(), "capstan");
         var listener = laws.new Listener(run, connection.number());
-        if (SqlAttempt.run(run, connection, its -> its.execute("LISTEN news")) == OperationOutcome.OK) {
+        if (SqlAttempt.run(run, connection, its -> its.execute("LISTEN news"))
+                == OperationOutcome.OK) {
             listener.hasBegun();
             try {
                 listenToEnd(attempt, connection, listener);
@@ -78,17 +81,20 @@ final class Notifications implements Program {
 
     private void listenToEnd(
             SqlAttempt attempt, SqlConnection connection, NotificationLaws.Listener listener) {
-        for (int left = attempt.run.random().below(MAX_LISTENING_MILLIS); left > 0; left -= POLL_MILLIS)
-            receive(attempt, connection, listener);
+        for (int left = attempt.run.random().below(MAX_LISTENING_MILLIS);
+                left > 0;
+                left -= POLL_MILLIS) receive(attempt, connection, listener);
         long[] last = {0};
         if (SqlAttempt.run(attempt.run, connection, its -> last[0] = sendAlone(its))
                 != OperationOutcome.OK) return;
-        for (int left = MAX_WAIT_FOR_LAST_MILLIS; left > 0 && !listener.has(last[0]); left -= POLL_MILLIS)
-            receive(attempt, connection, listener);
+        for (int left = MAX_WAIT_FOR_LAST_MILLIS;
+                left > 0 && !listener.has(last[0]);
+                left -= POLL_MILLIS) receive(attempt, connection, listener);
         if (listener.has(last[0])) attempt.run.mark(SessionPrograms.Mark.LISTENER_CAUGHT_UP);
     }
 
-    private void receive(SqlAttempt attempt, SqlConnection connection, NotificationLaws.Listener listener) {
+    private void receive(
+            SqlAttempt attempt, SqlConnection connection, NotificationLaws.Listener listener) {
         connection.process().sleep(POLL_MILLIS);
         for (Notification next = connection.nextNotification();
                 next != null;
@@ -108,7 +114,11 @@ final class Notifications implements Program {
                     if (reader.execute("SELECT 1 FROM notices WHERE id = $1", number).count() == 0)
                         run.report(
                                 ViolationCollector.FEED,
-                                "session " + connection.number() + " was notified of " + number + ", but finds no row");
+                                "session "
+                                        + connection.number()
+                                        + " was notified of "
+                                        + number
+                                        + ", but finds no row");
                 });
     }
 

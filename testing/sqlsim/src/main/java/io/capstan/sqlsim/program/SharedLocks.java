@@ -24,7 +24,10 @@ final class SharedLocks implements Program {
     public void run(SqlAttempt attempt) {
         Randomness random = attempt.run.random();
         long mode = random.chance(0.6) ? SHARED : EXCLUSIVE;
-        attempt.execute(mode == SHARED ? "SELECT pg_advisory_lock_shared(9)" : "SELECT pg_advisory_lock(9)");
+        attempt.execute(
+                mode == SHARED
+                        ? "SELECT pg_advisory_lock_shared(9)"
+                        : "SELECT pg_advisory_lock(9)");
         if (mode == SHARED && random.chance(0.3) && strengthens(attempt)) mode = EXCLUSIVE;
         if (mode == SHARED && sharers > 0) attempt.markOnCommit(SessionPrograms.Mark.LOCK_SHARED);
         if (mode == SHARED) {
@@ -35,7 +38,8 @@ final class SharedLocks implements Program {
     }
 
     private static boolean strengthens(SqlAttempt attempt) {
-        boolean has = attempt.execute("SELECT pg_try_advisory_lock(9)::int").numbers().getFirst() == 1;
+        boolean has =
+                attempt.execute("SELECT pg_try_advisory_lock(9)::int").numbers().getFirst() == 1;
         if (has) attempt.markOnCommit(SessionPrograms.Mark.LOCK_STRENGTHENED);
         return has;
     }

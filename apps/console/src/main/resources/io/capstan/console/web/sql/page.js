@@ -17,7 +17,7 @@ export default function Sql({ cluster }) {
   return html`
     <${Heading} title="SQL">Each run has a session of its own. Its statements form one transaction, unless they say otherwise.<//>
     <form class="card" onSubmit=${submitting(form => busy || start(() => post('sql', form)))}>
-      <label class="field">Statements<textarea name="sql" rows="7" required spellcheck=${false} placeholder="SELECT version();"
+      <label class="field">Script<textarea name="sql" rows="7" required spellcheck=${false} placeholder="SELECT version();"
         value=${draft} onInput=${event => (draft = event.target.value)} onKeyDown=${onKeyDown} /></label>
       <div class="row">
         <${Button} type="submit" class="primary" off=${busy}>${busy ? 'Running…' : 'Run'}<//>

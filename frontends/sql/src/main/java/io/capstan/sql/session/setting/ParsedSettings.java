@@ -24,7 +24,7 @@ public record ParsedSettings(
         long lockTimeoutMillis,
         long idleTimeoutMillis,
         long idleInTransactionTimeoutMillis,
- long logMinDurationMillis) {
+        long logMinDurationMillis) {
 
     private static final Pattern SCHEMA = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"|([^,\\s]+)");
 
@@ -54,7 +54,7 @@ public record ParsedSettings(
                 millis.apply(Setting.LOCK_TIMEOUT),
                 millis.apply(Setting.IDLE_TIMEOUT),
                 millis.apply(Setting.IDLE_IN_TRANSACTION_TIMEOUT),
- logMinDuration(values.apply(Setting.LOG_MIN_DURATION)));
+                logMinDuration(values.apply(Setting.LOG_MIN_DURATION)));
     }
 
     private static long logMinDuration(String value) {

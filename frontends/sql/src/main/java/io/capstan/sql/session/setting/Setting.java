@@ -113,7 +113,10 @@ public enum Setting implements SettingDefinition {
             READ_ONLY,
             "The most statements of which a node keeps totals."),
     STATEMENTS_TRACK(
-            "pg_stat_statements.track", "top", fixed("top"), "Only the clients' own statements count."),
+            "pg_stat_statements.track",
+            "top",
+            fixed("top"),
+            "Only the clients' own statements count."),
     PRELOADED_LIBRARIES(
             "shared_preload_libraries", "pg_stat_statements", READ_ONLY, "What is built in."),
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),

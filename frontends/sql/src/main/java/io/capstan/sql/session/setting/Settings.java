@@ -59,7 +59,7 @@ public final class Settings {
                         values.put(canonicalName(name), normalize(name, value, user)));
         values.put(Setting.SESSION_AUTHORIZATION.sqlName(), request.user());
         request.settings().keySet().forEach(this::requireRightToSet);
- chosenByClient = values.keySet();
+        chosenByClient = values.keySet();
         atConnection = snapshotOf(values, values);
         atTransactionStart = atConnection;
         current = atConnection;
@@ -131,7 +131,7 @@ public final class Settings {
         String key = canonicalName(name);
         SettingDefinition setting = Setting.find(name).orElse(null);
         if (setting instanceof Setting known && known.isReadOnly()) throw known.cannotChange();
- requireRightToSet(name);
+        requireRightToSet(name);
         String normalized =
                 value != null
                         ? normalize(name, value, user)
@@ -154,7 +154,8 @@ public final class Settings {
 
     /// Otherwise a user could fill the node's log, or stay out of it.
     public void requireRightToSet(String name) {
-        if (name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName()) && !isAdministrator.getAsBoolean())
+        if (name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName())
+                && !isAdministrator.getAsBoolean())
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied to set parameter \"%s\"",

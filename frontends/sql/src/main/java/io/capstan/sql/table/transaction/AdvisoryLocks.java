@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The advisory locks of one session.
@@ -83,16 +82,16 @@ public final class AdvisoryLocks {
 
     private final Database database;
     private final Bytes token;
- private final AdvisoryOwners owners;
- private final CurrentLimit limit;
+    private final AdvisoryOwners owners;
+    private final CurrentLimit limit;
     private final Map<Bytes, HeldLock> held = new LinkedHashMap<>();
 
     /// `token` tells this session from all others.
     public AdvisoryLocks(Database database, long token) {
         this.database = database;
         this.token = Bytes.ofLong(token);
- owners = new AdvisoryOwners(database.keyspace(), this.token);
- limit = new CurrentLimit();
+        owners = new AdvisoryOwners(database.keyspace(), this.token);
+        limit = new CurrentLimit();
     }
 
     public long token() {
@@ -110,7 +109,8 @@ public final class AdvisoryLocks {
         if (lock == null || lock.lost || lock.confirmedInStatement) return false;
         KvTransaction restored = newHolder(name, lock.mode, false);
         try {
-            lock.lost = database.computeSeparately(separate -> !owners.has(name, lock.mode, separate));
+            lock.lost =
+                    database.computeSeparately(separate -> !owners.has(name, lock.mode, separate));
             lock.confirmedInStatement = true;
             if (restored == null || lock.lost) return lock.lost;
             lock.holder.rollback();
@@ -137,11 +137,12 @@ public final class AdvisoryLocks {
     public boolean lock(
             Bytes name, LockMode mode, Scope scope, boolean waits, SqlTransaction transaction) {
         HeldLock lock = held.get(name);
-        limit.beginWaitWithLocks(transaction.blocksOthers() || !held.isEmpty() ? database.unixMicros() : null);
+        limit.beginWaitWithLocks(
+                transaction.blocksOthers() || !held.isEmpty() ? database.unixMicros() : null);
         if (lock == null || lock.lost) lock = acquire(name, mode, waits);
         else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;
         limit.beginWaitWithLocks(null);
-if (lock == null) return false;
+        if (lock == null) return false;
         if (scope == Scope.SESSION) lock.count(mode).inSession++;
         else lock.count(mode).inTransaction = true;
         return true;
@@ -211,7 +212,8 @@ if (lock == null) return false;
 
     /// Takes back what a statement has locked, before it is repeated. It has unlocked nothing.
     public void undoStatement() {
-        for (HeldLock lock : held.values()) for (Count count : lock.counts()) count.inSession = count.beforeStatement;
+        for (HeldLock lock : held.values())
+            for (Count count : lock.counts()) count.inSession = count.beforeStatement;
         releaseUnused();
     }
 
@@ -220,11 +222,11 @@ if (lock == null) return false;
     public boolean giveUpIfLost(Bytes name) {
         HeldLock lock = held.get(name);
         if (lock == null || !lock.isInSession()) return false;
- // An unlock must also work while the store cannot answer.
+        // An unlock must also work while the store cannot answer.
         database.trySeparately(1, separate -> lock.lost |= !owners.has(name, lock.mode, separate));
         if (!lock.lost) return false;
         for (Count count : lock.counts()) count.inSession = 0;
- releaseUnused();
+        releaseUnused();
         return true;
     }
 
@@ -239,7 +241,7 @@ if (lock == null) return false;
     public boolean unlock(Bytes name, LockMode mode) {
         HeldLock lock = held.get(name);
         if (lock == null || lock.count(mode).inSession == 0) return false;
- lock.count(mode).inSession--;
+        lock.count(mode).inSession--;
         releaseUnused();
         return true;
     }
@@ -248,9 +250,9 @@ if (lock == null) return false;
         if (held.isEmpty()) return;
         for (HeldLock lock : held.values()) {
             for (Count count : lock.counts()) {
-if (scope == Scope.SESSION) count.inSession = 0;
- else count.inTransaction = false;
-}
+                if (scope == Scope.SESSION) count.inSession = 0;
+                else count.inTransaction = false;
+            }
         }
         releaseUnused();
     }
@@ -261,12 +263,13 @@ if (scope == Scope.SESSION) count.inSession = 0;
     public void verifyFor(@Nullable SqlTransaction transaction, boolean inBlock) {
         if (held.isEmpty()) return;
         List<Bytes> keys = new ArrayList<>();
- held.forEach((name, lock) -> keys.add(owners.row(name, lock.mode)));
+        held.forEach((name, lock) -> keys.add(owners.row(name, lock.mode)));
         List<@Nullable Bytes> tokens;
         if (transaction != null && transaction.writesOrLocks())
             tokens = transaction.store().lockAll(database.keyspace(), keys, LockMode.SHARED);
         else if (inBlock)
-            tokens = database.computeSeparately(
+            tokens =
+                    database.computeSeparately(
                             separate -> separate.getAll(database.keyspace(), keys));
         else return;
         if (Collections.frequency(tokens, token) < keys.size()) throw loss();
@@ -278,8 +281,8 @@ if (scope == Scope.SESSION) count.inSession = 0;
                     if (lock.isUsed()) return;
                     held.remove(name);
                     // If this fails, the next exclusive holder removes the row.
- database.trySeparately(1, separate -> owners.remove(name, lock.mode, separate));
- lock.holder.rollback();
+                    database.trySeparately(1, separate -> owners.remove(name, lock.mode, separate));
+                    lock.holder.rollback();
                 });
     }
 
@@ -296,8 +299,8 @@ if (scope == Scope.SESSION) count.inSession = 0;
         public void check() {
             database.waitLimit().check();
             if (startMicros == null
-                    || database.unixMicros() - startMicros < MAX_WAIT_WITH_LOCKS_SECONDS * 1_000_000)
-                return;
+                    || database.unixMicros() - startMicros
+                            < MAX_WAIT_WITH_LOCKS_SECONDS * 1_000_000) return;
             throw SqlErrors.of(
                             SqlState.DEADLOCK_DETECTED,
                             "possible deadlock: waited %s s for an advisory lock while holding"

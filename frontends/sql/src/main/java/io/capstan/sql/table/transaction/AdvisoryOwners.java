@@ -30,7 +30,8 @@ record AdvisoryOwners(String keyspace, Bytes token) {
     void claim(Bytes name, LockMode mode, KvTransaction writer) {
         Bytes exclusive = StorageKeys.advisoryOwner(name);
         if (mode == LockMode.EXCLUSIVE) {
-            KvScan sharers = KvScan.ofPrefix(keyspace, exclusive.concat(SHARED), KvCursor.MAX_PAGE_ROWS);
+            KvScan sharers =
+                    KvScan.ofPrefix(keyspace, exclusive.concat(SHARED), KvCursor.MAX_PAGE_ROWS);
             for (KvPage.Entry lost : new KvCursor(writer::scanVerified, sharers).readAll())
                 writer.delete(keyspace, lost.key());
         } else if (writer.lock(keyspace, exclusive, LockMode.SHARED) != null) {

@@ -23,11 +23,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     }
 
     @Override
- public void readBefore(long unixMillis) {
-store.readBefore(unixMillis);
-}
+    public void readBefore(long unixMillis) {
+        store.readBefore(unixMillis);
+    }
 
-@Override
+    @Override
     public void beginStatement() {
         store.beginStatement();
     }
