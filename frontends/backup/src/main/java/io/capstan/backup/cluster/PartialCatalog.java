@@ -100,6 +100,7 @@ public final class PartialCatalog {
     private boolean isUsed(TableDefinition table, IndexDefinition index) {
         return switch (index.kind()) {
             case PRIMARY_KEY, UNIQUE_CONSTRAINT, UNIQUE, PLAIN -> true;
+            case DEFERRABLE_PRIMARY_KEY, DEFERRABLE_UNIQUE, EXCLUSION, DEFERRABLE_EXCLUSION -> true;
             case REFERENCING ->
                     table.foreignKeys().stream()
                             .anyMatch(key -> key.columns().equals(index.columns()));

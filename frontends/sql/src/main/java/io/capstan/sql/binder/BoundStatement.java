@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,14 @@ public final class BoundStatement {
     /// Whether its WITH clause contains INSERT, UPDATE or DELETE.
     public boolean modifies() {
         return !modificationsBySlot.isEmpty();
+    }
+
+    /// Such a statement may run in a read-only transaction.
+    public boolean writesOnlyTemporaryTables() {
+        for (Requirement each : requirements)
+            if (each.privilege() != Privilege.READ
+                    && !SchemaDefinition.isTemporary(each.relation().oid())) return false;
+        return true;
     }
 
     public void requirePrivileges(StatementContext context) {

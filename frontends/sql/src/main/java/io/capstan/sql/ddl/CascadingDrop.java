@@ -120,7 +120,8 @@ final class CascadingDrop {
     private static TableDefinition withoutColumn(TableDefinition table, int number) {
         TableDefinition rest = table.withoutColumn(number);
         for (IndexDefinition index : table.allIndexes()) {
-            if (index.uses(number)) rest = rest.without(index.oid());
+            if (index.uses(number) || table.traits().of(index.oid()).columns().contains(number))
+                rest = rest.without(index.oid());
         }
         for (CheckConstraint check : table.checks()) {
             if (check.condition().columns().contains(number)) rest = rest.without(check.oid());

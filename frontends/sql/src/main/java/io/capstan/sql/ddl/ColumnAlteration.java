@@ -11,8 +11,8 @@ import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.ColumnDefinition;
-import io.capstan.sql.syntax.SequenceOption;
 import io.capstan.sql.syntax.SourceExpr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,10 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
 
     void setNotNull(boolean notNull) {
         if (!notNull) refuseIdentity();
-        if (!notNull && table.primaryKey().filter(key -> key.uses(column.number())).isPresent()) {
+        if (!notNull
+                && table.declaredPrimaryKey()
+                        .filter(key -> key.uses(column.number()))
+                        .isPresent()) {
             throw SqlErrors.of(
                     SqlState.INVALID_TABLE_DEFINITION,
                     "column \"%s\" is in a primary key",
@@ -79,15 +82,23 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
         new NewColumns(edit, table.oid()).addIdentity(column, identity);
     }
 
-    void restartIdentity(SequenceOption restart) {
-        edit.put(
-                new SequenceChanges(edit)
-                        .withRestartAndOwner(
-                                edit.catalog().sequence(identitySequenceOid()), List.of(restart)));
+    void setIdentityOptions(AlterAction.SetIdentityOptions change) {
+        int sequenceOid = identitySequenceOid();
+        if (change.always() != null)
+            replace(column.withDefault(new ColumnDefault.Identity(sequenceOid, change.always())));
+        if (!change.options().isEmpty())
+            new SequenceChanges(edit).alter(edit.catalog().sequence(sequenceOid), change.options());
     }
 
-    void setGenerated(boolean always) {
-        replace(column.withDefault(new ColumnDefault.Identity(identitySequenceOid(), always)));
+    void dropExpression(boolean ifExists) {
+        if (column.defaultValue() instanceof ColumnDefault.Generated)
+            replace(column.withDefault(ColumnDefault.NONE));
+        else
+            edit.failUnless(
+                    ifExists,
+                    error(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "is not a stored generated column"));
     }
 
     private int identitySequenceOid() {

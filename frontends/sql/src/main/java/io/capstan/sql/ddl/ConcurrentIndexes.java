@@ -5,13 +5,17 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.IndexDefinition.State;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.SqlCatalog.TableIndex;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableLockMode;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.IndexValidation;
 import io.capstan.sql.table.write.WriteContext;
@@ -48,6 +52,21 @@ public final class ConcurrentIndexes {
         return (statement instanceof Ddl.CreateIndex create && create.concurrently())
                 || (statement instanceof Ddl.Drop drop && drop.concurrently())
                 || (statement instanceof Ddl.Reindex reindex && reindex.concurrently());
+    }
+
+    /// Nobody else writes a temporary table, so its indexes change in one step.
+    public static boolean namesTemporaryTable(Ddl statement, CatalogNamespace names) {
+        QualifiedName name =
+                statement instanceof Ddl.CreateIndex create
+                        ? create.table()
+                        : statement instanceof Ddl.Drop drop
+                                ? drop.names().getFirst()
+                                : ((Ddl.Reindex) statement).name();
+        return names.findIndex(name)
+                .map(found -> found.table().oid())
+                .or(() -> names.relation(name.schema(), name.name()).map(Relation::oid))
+                .filter(oid -> SchemaDefinition.isTemporary(oid))
+                .isPresent();
     }
 
     /// The statement's name in messages.

@@ -6,9 +6,11 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.KeyClauses;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.TableConstraint;
 import java.util.ArrayList;
@@ -17,12 +19,13 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Adds constraints to a table's definition.
 record Constraints(SchemaEdit edit, int tableOid) {
     /// Adds the primary key first and foreign keys last, because those can refer to the same table.
     void addAll(List<TableConstraint> constraints) {
-        Set<List<String>> uniqueColumns = new LinkedHashSet<>();
+        Set<List<Object>> uniqueColumns = new LinkedHashSet<>();
         for (TableConstraint constraint :
                 constraints.stream()
                         .sorted(
@@ -30,10 +33,10 @@ record Constraints(SchemaEdit edit, int tableOid) {
                                         .thenComparingInt(TableConstraint::position))
                         .toList()) {
             if (constraint instanceof TableConstraint.PrimaryKey key)
-                uniqueColumns.add(key.columns());
+                uniqueColumns.add(List.of(key.columns(), key.clauses()));
             boolean redundant =
                     constraint instanceof TableConstraint.Unique unique
-                            && !uniqueColumns.add(unique.columns())
+                            && !uniqueColumns.add(List.of(unique.columns(), unique.clauses()))
                             && unique.name() == null
                             && !unique.nullsNotDistinct();
             if (!redundant) add(constraint, true);
@@ -43,7 +46,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
     private static int rank(TableConstraint constraint) {
         return switch (constraint) {
             case TableConstraint.PrimaryKey _ -> 0;
-            case TableConstraint.Unique _, TableConstraint.Check _ -> 1;
+            case TableConstraint.Unique _, TableConstraint.Check _, TableConstraint.Exclude _ -> 1;
             case TableConstraint.ForeignKey _ -> 2;
         };
     }
@@ -53,55 +56,75 @@ record Constraints(SchemaEdit edit, int tableOid) {
         edit.put(
                 switch (constraint) {
                     case TableConstraint.PrimaryKey key -> withPrimaryKey(table, key);
-                    case TableConstraint.Unique unique -> table.with(uniqueIndex(table, unique));
-                    case TableConstraint.Check check -> table.with(check(table, check, validated));
+                    case TableConstraint.Unique unique -> withUnique(table, unique);
+                    case TableConstraint.Exclude exclude ->
+                            throw SqlException.unsupported("an EXCLUDE constraint")
+                                    .at(exclude.position());
+                    case TableConstraint.Check check -> withCheck(table, check, validated);
                     case TableConstraint.ForeignKey key ->
-                            table.with(
-                                    new ForeignKeys(edit)
-                                            .define(
-                                                    table,
-                                                    key,
-                                                    name(table, key, key.columns(), "fkey"),
-                                                    validated));
+                            new ForeignKeys(edit)
+                                    .addTo(
+                                            table,
+                                            key,
+                                            name(table, key, key.columns(), "fkey"),
+                                            validated);
                 });
     }
 
-    private TableDefinition withPrimaryKey(TableDefinition table, TableConstraint.PrimaryKey key) {
-        if (table.primaryKey().isPresent()) {
+    static void requireNoPrimaryKey(TableDefinition table, int position) {
+        if (table.declaredPrimaryKey().isPresent())
             throw SqlErrors.of(
                             SqlState.INVALID_TABLE_DEFINITION,
                             "multiple primary keys for table \"%s\" are not allowed",
                             table.name())
-                    .at(positionIfNew(key));
-        }
+                    .at(position);
+    }
+
+    private TableDefinition withPrimaryKey(TableDefinition table, TableConstraint.PrimaryKey key) {
+        requireNoPrimaryKey(table, positionIfNew(key));
+        var keys = new KeyConstraints(edit, table);
+        KeyClauses clauses = key.clauses();
+        if (clauses.usingIndex() != null)
+            return keys.adopt(clauses.usingIndex(), key, true, clauses);
         List<IndexDefinition.Part> parts = parts(table, key, key.columns(), "primary key");
+        var index =
+                new IndexDefinition(
+                        newIndexOid(key.options()),
+                        indexName(table, key, List.of(), "pkey"),
+                        keys.kind(true, clauses),
+                        edit.newId(),
+                        clauses.deferrable() ? edit.newStorageId(table, parts) : 0,
+                        parts,
+                        null,
+                        true);
         TableDefinition keyed =
-                table.with(
-                        new IndexDefinition(
-                                newIndexOid(key.options()),
-                                indexName(table, key, List.of(), "pkey"),
-                                IndexDefinition.Kind.PRIMARY_KEY,
-                                edit.newId(),
-                                0,
-                                parts,
-                                null,
-                                true));
+                table.with(index).with(index.oid(), keys.traits(parts.size(), clauses));
         for (IndexDefinition.Part part : parts)
             keyed = keyed.with(table.column(part.column()).withNotNull(true));
         return keyed;
     }
 
-    private IndexDefinition uniqueIndex(TableDefinition table, TableConstraint.Unique unique) {
+    private TableDefinition withUnique(TableDefinition table, TableConstraint.Unique unique) {
+        var keys = new KeyConstraints(edit, table);
+        KeyClauses clauses = unique.clauses();
+        if (clauses.usingIndex() != null)
+            return keys.adopt(clauses.usingIndex(), unique, false, clauses);
         List<IndexDefinition.Part> parts = parts(table, unique, unique.columns(), "unique");
-        return new IndexDefinition(
-                newIndexOid(unique.options()),
-                indexName(table, unique, unique.columns(), "key"),
-                IndexDefinition.Kind.UNIQUE_CONSTRAINT,
-                edit.newId(),
-                new Indexes(edit).newStorageId(table, parts),
-                parts,
-                null,
-                !unique.nullsNotDistinct());
+        List<String> labels =
+                GeneratedNames.distinct(
+                        Stream.concat(unique.columns().stream(), clauses.include().stream())
+                                .toList());
+        var index =
+                new IndexDefinition(
+                        newIndexOid(unique.options()),
+                        indexName(table, unique, labels, "key"),
+                        keys.kind(false, clauses),
+                        edit.newId(),
+                        new Indexes(edit).newStorageId(table, parts),
+                        parts,
+                        null,
+                        !unique.nullsNotDistinct());
+        return table.with(index).with(index.oid(), keys.traits(parts.size(), clauses));
     }
 
     private int newIndexOid(List<Option> options) {
@@ -143,7 +166,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
                 : SqlException.NO_POSITION;
     }
 
-    private CheckConstraint check(
+    private TableDefinition withCheck(
             TableDefinition table, TableConstraint.Check check, boolean validated) {
         var expressions = new TableExpressions(edit, table);
         StoredExpression condition =
@@ -153,8 +176,14 @@ record Constraints(SchemaEdit edit, int tableOid) {
                 condition.columns().size() == 1
                         ? List.of(table.column(condition.columns().getFirst()).name())
                         : List.of();
-        return new CheckConstraint(
-                edit.newId(), name(table, check, onlyColumn, "check"), condition, validated);
+        var added =
+                new CheckConstraint(
+                        edit.newId(),
+                        name(table, check, onlyColumn, "check"),
+                        condition,
+                        validated);
+        return table.with(added)
+                .with(added.oid(), PartTraits.NONE.withNoInherit(check.noInherit()));
     }
 
     private String indexName(

@@ -45,8 +45,11 @@ public final class DdlStatements {
     /// Runs the statement and returns its command tag.
     public static String run(
             Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
-        access.requireFor(statement, command(statement));
-        var edit = new SchemaEdit(context, access, notices);
+        return new TemporaryEdits(statement, context, access, notices)
+                .run(edit -> apply(statement, edit));
+    }
+
+    private static String apply(Ddl statement, SchemaEdit edit) {
         OptionalLong selectedRows = OptionalLong.empty();
         switch (statement) {
             case Ddl.CreateTable create -> new TableCreation(edit).create(create);

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.TableConstraint;
@@ -17,7 +18,7 @@ import java.util.Optional;
 
 /// Checks a foreign key as written, and resolves its names.
 record ForeignKeys(SchemaEdit edit) {
-    ForeignKey define(
+    TableDefinition addTo(
             TableDefinition child,
             TableConstraint.ForeignKey written,
             String name,
@@ -27,6 +28,7 @@ record ForeignKeys(SchemaEdit edit) {
                 || !parent.storage().keyspace().transactional()) {
             throw SqlException.unsupported("a foreign key from or to a table without transactions");
         }
+        TemporaryEdits.requireFittingParent(edit, child, parent);
         Indexes.requirePartCount(written.columns().size());
         List<Integer> columns = numbers(child, written.columns());
         List<Integer> parentColumns =
@@ -55,7 +57,16 @@ record ForeignKeys(SchemaEdit edit) {
                         timing(written),
                         validated);
         requireMatchingTypes(child, key, parent);
-        return key;
+        for (String column : written.setOnDelete())
+            if (!columns.containsAll(numbers(child, List.of(column))))
+                throw SqlErrors.of(
+                        SqlState.INVALID_COLUMN_REFERENCE,
+                        "column \"%s\" referenced in ON DELETE SET action must be part of foreign key",
+                        column);
+        return child.with(key)
+                .with(
+                        key.oid(),
+                        PartTraits.NONE.withColumns(numbers(child, written.setOnDelete())));
     }
 
     static void requireMatchingTypes(
@@ -120,6 +131,8 @@ record ForeignKeys(SchemaEdit edit) {
     }
 
     private static IndexDefinition primaryKey(TableDefinition parent) {
+        if (parent.declaredPrimaryKey().filter(IndexDefinition::isDeferrable).isPresent())
+            throw deferrable("primary key", parent);
         return parent.primaryKey()
                 .orElseThrow(() ->
                         SqlErrors.of(
@@ -137,9 +150,22 @@ record ForeignKeys(SchemaEdit edit) {
                     && index.columns().stream().distinct().sorted().toList().equals(wanted)
                     && index.parts().size() == wanted.size()) return index;
         }
+        if (parent.indexes().stream()
+                .anyMatch(index ->
+                        index.isDeferrable()
+                                && index.columns().stream().sorted().toList().equals(wanted)))
+            throw deferrable("unique constraint", parent);
         throw SqlErrors.of(
                 SqlState.INVALID_FOREIGN_KEY,
                 "there is no unique constraint matching given keys for referenced table \"%s\"",
+                parent.name());
+    }
+
+    private static SqlException deferrable(String kind, TableDefinition parent) {
+        return SqlErrors.of(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "cannot use a deferrable %s for referenced table \"%s\"",
+                kind,
                 parent.name());
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.parser.Identifiers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -19,6 +20,17 @@ final class GeneratedNames {
                     fit(table, String.join("_", columns), number == 0 ? suffix : suffix + number);
             if (!taken.test(name)) return name;
         }
+    }
+
+    /// The labels of an index's columns, with a number after each repeated one.
+    static List<String> distinct(List<String> labels) {
+        List<String> names = new ArrayList<>();
+        for (String label : labels) {
+            String name = label;
+            for (int number = 1; names.contains(name); number++) name = label + number;
+            names.add(name);
+        }
+        return names;
     }
 
     private static String fit(String table, String columns, String suffix) {

@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
@@ -20,6 +21,7 @@ import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// CREATE INDEX, and the rules for all index keys.
 record Indexes(SchemaEdit edit) {
@@ -49,8 +51,9 @@ record Indexes(SchemaEdit edit) {
                                                 .scope()
                                                 .condition(where.expr(), Clause.INDEX_PREDICATE),
                                         "predicate"));
-        String name =
-                create.name() != null ? create.name() : generatedName(table, create.elements());
+        PartTraits traits =
+                new KeyConstraints(edit, table).included(parts.size(), create.include(), "");
+        String name = create.name() != null ? create.name() : generatedName(table, create);
         if (!edit.claimName(table.schemaOid(), name, create.ifNotExists())) return Optional.empty();
         var kind = create.unique() ? IndexDefinition.Kind.UNIQUE : IndexDefinition.Kind.PLAIN;
         int oid = edit.newId();
@@ -65,8 +68,9 @@ record Indexes(SchemaEdit edit) {
                         parts,
                         predicate,
                         !create.nullsNotDistinct());
-        if (create.concurrently()) return Optional.of(edit.addOnline(table, index));
-        edit.put(table.with(index));
+        if (create.concurrently() && !table.storage().isTemporary())
+            return Optional.of(edit.addOnline(table.with(oid, traits), index));
+        edit.put(table.with(index).with(oid, traits));
         return Optional.of(new SqlCatalog.TableIndex(table, index));
     }
 
@@ -98,10 +102,9 @@ record Indexes(SchemaEdit edit) {
     private static void refuseUnsupported(Ddl.CreateIndex create) {
         if (!create.method().equals("btree"))
             throw SqlException.unsupported("index method \"" + create.method() + "\"");
-        if (!create.include().isEmpty()) throw SqlException.unsupported("CREATE INDEX ... INCLUDE");
     }
 
-    private static IndexDefinition.Part part(
+    static IndexDefinition.Part part(
             IndexElement element, TableDefinition table, TableExpressions expressions) {
         if (element.collation() != null) TypeResolver.checkCollation(element.collation());
         QualifiedName operatorClass = element.operatorClass();
@@ -139,14 +142,19 @@ record Indexes(SchemaEdit edit) {
                 role);
     }
 
-    private String generatedName(TableDefinition table, List<IndexElement> elements) {
+    private String generatedName(TableDefinition table, Ddl.CreateIndex create) {
         List<String> labels =
-                elements.stream().map(element -> label(element.key().expr())).toList();
+                GeneratedNames.distinct(
+                        Stream.concat(
+                                        create.elements().stream()
+                                                .map(element -> label(element.key().expr())),
+                                        create.include().stream())
+                                .toList());
         return GeneratedNames.choose(
                 table.name(), labels, "idx", name -> edit.isNameTaken(table.schemaOid(), name));
     }
 
-    private static String label(Expr key) {
+    static String label(Expr key) {
         if (key instanceof Expr.ColumnRef column) return column.name();
         return key instanceof Expr.FunctionCall call ? call.name().name() : "expr";
     }

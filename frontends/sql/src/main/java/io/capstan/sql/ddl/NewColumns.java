@@ -66,8 +66,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         return columns;
     }
 
-    private static TableColumn column(
-            List<TableColumn> earlier, int number, String name, SqlType type) {
+    static TableColumn column(List<TableColumn> earlier, int number, String name, SqlType type) {
         if (number > MAX_COLUMNS)
             throw SqlErrors.of(
                     SqlState.TOO_MANY_COLUMNS, "tables can have at most %s columns", MAX_COLUMNS);
@@ -89,7 +88,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
                     type.displayName());
     }
 
-    private void addDefault(ColumnDefinition written) {
+    void addDefault(ColumnDefinition written) {
         TableDefinition table = edit.table(tableOid);
         TableColumn column = table.column(written.name()).orElseThrow();
         if (serialType(written.type()).isPresent()) {
@@ -159,7 +158,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         }
     }
 
-    private static Optional<SqlType> serialType(TypeName type) {
+    static Optional<SqlType> serialType(TypeName type) {
         Optional<SqlType> serial =
                 switch (type.name().toString()) {
                     case "smallserial", "serial2" -> Optional.of(SqlType.INT2);

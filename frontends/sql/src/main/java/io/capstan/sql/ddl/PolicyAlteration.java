@@ -83,6 +83,7 @@ record PolicyAlteration(SchemaEdit edit) {
 
     private void alter(TableDefinition table, List<String> written) {
         TableStorage storage = table.storage();
+        if (storage.isTemporary()) throw TemporaryEdits.noPolicy();
         String name = storage.keyspace().name();
         TableOptions changes = withoutDirectory(table, TableOptions.of(written));
         TablePolicy from = store().policy(name);

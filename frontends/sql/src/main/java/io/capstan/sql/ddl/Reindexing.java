@@ -63,6 +63,7 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
                     throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "can only reindex the currently open database");
+                TemporaryEdits.require(edit, false);
                 yield edit.catalog().tables();
             }
         };

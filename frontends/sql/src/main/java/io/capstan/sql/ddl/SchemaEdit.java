@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -38,7 +39,10 @@ final class SchemaEdit {
     SchemaEdit(WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         this.context = context;
         this.notices = notices;
-        this.change = context.transaction().lockCatalog();
+        this.change =
+                context.transaction().database().temporary().areBeingEdited()
+                        ? context.transaction().changeTemporaryObjects()
+                        : context.transaction().lockCatalog();
         this.access = access;
         this.namesBefore = context.names();
         this.matchingStorage = context.transaction().catalog();
@@ -78,7 +82,7 @@ final class SchemaEdit {
     }
 
     void put(CatalogEntry entry) {
-        access.requireForEdit(namesBefore, entry);
+        if (!TemporaryEdits.admit(this, entry)) access.requireForEdit(namesBefore, entry);
         context.transaction().editCatalog(catalog().with(entry));
     }
 
@@ -105,7 +109,10 @@ final class SchemaEdit {
     }
 
     void remove(int oid) {
-        access.requireForRemoval(namesBefore, oid);
+        if (!SchemaDefinition.isTemporary(oid)) {
+            TemporaryEdits.require(this, false);
+            access.requireForRemoval(namesBefore, oid);
+        }
         context.transaction().editCatalog(catalog().without(oid));
     }
 
@@ -151,6 +158,8 @@ final class SchemaEdit {
                             "no schema has been selected to create in")
                     .at(name.position());
         String schema = candidates.getFirst();
+        if (SchemaDefinition.namesTemporary(schema)) return TemporaryEdits.schema(this);
+        TemporaryEdits.require(this, false);
         if (CatalogNamespace.isSystemSchema(schema))
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,

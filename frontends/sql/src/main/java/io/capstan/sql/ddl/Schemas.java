@@ -30,12 +30,13 @@ record Schemas(SchemaEdit edit) {
 
     /// Empty, after a notice, only with `ifExists`.
     Optional<SchemaDefinition> find(String name, boolean ifExists) {
-        if (CatalogNamespace.isSystemSchema(name))
+        if (CatalogNamespace.isSystemSchema(name) || name.equals(SchemaDefinition.TEMPORARY.name()))
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied: \"%s\" is a system schema",
                     name);
-        Optional<SchemaDefinition> found = edit.catalog().schema(name);
+        Optional<SchemaDefinition> found =
+                edit.catalog().schema(name).filter(schema -> schema.name().equals(name));
         if (found.isEmpty()) edit.failUnless(ifExists, undefined(name));
         return found;
     }

@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -20,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 record SequenceChanges(SchemaEdit edit) {
     void create(Ddl.CreateSequence create) {
         int schemaOid = edit.schemaFor(create.name());
-        if (edit.claimName(schemaOid, create.name().name(), create.ifNotExists()))
-            edit.put(define(schemaOid, create.name().name(), SqlType.INT8, create.options()));
+        if (!edit.claimName(schemaOid, create.name().name(), create.ifNotExists())) return;
+        SequenceDefinition sequence =
+                define(schemaOid, create.name().name(), SqlType.INT8, create.options());
+        edit.put(sequence);
+        new Tuning(edit).setPersistence(sequence.oid(), create.persistence());
     }
 
     SequenceDefinition createFor(
@@ -41,6 +45,11 @@ record SequenceChanges(SchemaEdit edit) {
                 define(table.schemaOid(), name, column.type(), others)
                         .withOwner(new SequenceDefinition.Owner(table.oid(), column.number()));
         edit.put(sequence);
+        new Comments(edit)
+                .set(
+                        ObjectProperty.UNLOGGED,
+                        sequence.oid(),
+                        ObjectProperty.UNLOGGED.of(edit.catalog(), table.oid()));
         return sequence;
     }
 
@@ -55,10 +64,14 @@ record SequenceChanges(SchemaEdit edit) {
         if (found == null) return;
         if (!(found instanceof SequenceDefinition old))
             throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.SEQUENCE);
+        alter(old, alter.options());
+    }
+
+    void alter(SequenceDefinition old, List<SequenceOption> options) {
         SequenceDefinition sequence =
                 withRestartAndOwner(
-                        old.withOptions(new SequenceOptions(old.options()).apply(alter.options())),
-                        alter.options());
+                        old.withOptions(new SequenceOptions(old.options()).apply(options)),
+                        options);
         SequenceOptions.requireWithinBounds(
                 "RESTART",
                 edit.context().sequences().read(sequence).lastValue(),

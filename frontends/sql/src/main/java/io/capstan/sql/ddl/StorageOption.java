@@ -91,6 +91,11 @@ record StorageOption(String name, Type type, long min, long max) {
         }
     }
 
+    static void checkForColumn(String name, String value) {
+        if (!name.matches("n_distinct(_inherited)?")) throw unknown(name);
+        new StorageOption(name, Type.REAL, -1, Long.MAX_VALUE).check(value);
+    }
+
     static void checkForIndex(String name, String value) {
         find(OF_INDEXES, name).orElseThrow(() -> unknown(name)).check(value);
     }

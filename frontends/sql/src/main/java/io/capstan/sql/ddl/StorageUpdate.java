@@ -8,6 +8,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.write.DeferrableKeys;
 import io.capstan.sql.table.write.RowRules;
 import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.table.write.WriteContext;
@@ -87,6 +88,7 @@ final class StorageUpdate {
                 storageIds.isEmpty()
                         ? work.get()
                         : context.progress().show("CREATE INDEX", table.oid(), 0, work);
+        DeferrableKeys.validate(context, table, storageIds);
     }
 
     private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {

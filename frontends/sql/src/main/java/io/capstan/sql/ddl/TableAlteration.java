@@ -4,6 +4,7 @@ import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -36,6 +37,11 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             throw SchemaEdit.wrongKind(alter.name(), alter.kind());
         if (edit.find(alter.name()).orElseThrow() instanceof ViewDefinition view) {
             alter.actions().forEach(new ViewAlteration(edit, view.oid())::apply);
+            return;
+        }
+        if (edit.find(alter.name()).orElseThrow() instanceof SequenceDefinition sequence
+                && alter.actions().getFirst() instanceof AlterAction.SetLogged set) {
+            new Tuning(edit).setLogged(sequence, set.logged());
             return;
         }
         TableDefinition table = edit.requireTable(alter.name());
@@ -104,9 +110,20 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
                     new TypeChange(edit, table, SchemaEdit.requireColumn(table, set.column()))
                             .run(TypeResolver.resolve(set.type()), set.using());
             case AlterAction.AddIdentity add -> column(add.column()).addIdentity(add.identity());
-            case AlterAction.RestartIdentity restart ->
-                    column(restart.column()).restartIdentity(restart.restart());
-            case AlterAction.SetGenerated set -> column(set.column()).setGenerated(set.always());
+            case AlterAction.SetIdentityOptions set -> column(set.column()).setIdentityOptions(set);
+            case AlterAction.DropExpression drop ->
+                    column(drop.column()).dropExpression(drop.ifExists());
+            case AlterAction.AlterConstraint change ->
+                    new KeyConstraints(edit, table).alter(change);
+            case AlterAction.Attach _, AlterAction.Detach _, AlterAction.Inherit _ ->
+                    throw SqlException.unsupported("partitioning and inheritance");
+            case AlterAction.SetLogged set -> new Tuning(edit).setLogged(table, set.logged());
+            case AlterAction.ClusterOn cluster ->
+                    new Tuning(edit).clusterOn(table, cluster.index());
+            case AlterAction.ReplicaIdentity identity ->
+                    new Tuning(edit).setReplicaIdentity(table, identity);
+            case AlterAction.TuneColumn tuning -> new Tuning(edit).tune(table, tuning);
+            case AlterAction.ColumnOptions options -> new Tuning(edit).setOptions(table, options);
             case AlterAction.DropIdentity drop ->
                     column(drop.column()).dropIdentity(drop.ifExists());
             case AlterAction.AddConstraint add ->
@@ -118,7 +135,7 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.SetOptions set -> setOptions(set.options());
             case AlterAction.ResetOptions reset -> resetOptions(reset.options());
             case AlterAction.SwitchTriggers change -> new TriggerSwitch(edit, table).run(change);
-            case AlterAction.WithoutEffect named -> requireExisting(named);
+            case AlterAction.WithoutEffect _ -> {}
         }
     }
 
@@ -140,17 +157,6 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             throw SqlException.unsupported("RESET of a placement together with other actions")
                     .withHint("Reset it in a statement of its own.");
         new StorageOptions(edit).reset(table.oid(), options);
-    }
-
-    private void requireExisting(AlterAction.WithoutEffect named) {
-        if (named.column() != null) SchemaEdit.requireColumn(table, named.column());
-        String index = named.index();
-        if (index != null && table.indexes().stream().noneMatch(own -> own.name().equals(index)))
-            throw SqlErrors.of(
-                    SqlState.UNDEFINED_OBJECT,
-                    "index \"%s\" for table \"%s\" does not exist",
-                    index,
-                    table.name());
     }
 
     private ColumnAlteration column(String name) {

@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
@@ -31,10 +32,12 @@ record TableCreation(SchemaEdit edit) {
                         create.options());
         if (created.isEmpty()) return;
         int oid = created.getAsInt();
-        new NewColumns(edit, oid).add(create.columns());
+        TemporaryEdits.setOnCommit(edit, oid, create.clauses().onCommit());
+        var derivation = new TableDerivation(edit, oid, create);
+        derivation.addColumns();
         List<TableConstraint> constraints = new ArrayList<>(create.constraints());
         create.columns().forEach(column -> constraints.addAll(column.constraints()));
-        new Constraints(edit, oid).addAll(constraints);
+        derivation.addConstraints(constraints);
         requireKeyOrTransactions(edit.table(oid));
     }
 
@@ -52,6 +55,7 @@ record TableCreation(SchemaEdit edit) {
                         create.persistence(),
                         create.options());
         if (created.isEmpty()) return OptionalLong.empty();
+        TemporaryEdits.setOnCommit(edit, created.getAsInt(), create.onCommit());
         TableDefinition table = edit.table(created.getAsInt());
         requireKeyOrTransactions(table);
         for (TableColumn column : NewColumns.ofQuery(query, create.columns()))
@@ -84,8 +88,7 @@ record TableCreation(SchemaEdit edit) {
             boolean ifNotExists,
             Ddl.Persistence persistence,
             List<Option> options) {
-        if (persistence != Ddl.Persistence.PERMANENT)
-            throw SqlException.unsupported("CREATE " + persistence + " TABLE");
+
         int schemaOid = edit.schemaFor(name);
         if (!edit.claimName(schemaOid, name.name(), ifNotExists)) return OptionalInt.empty();
         int oid = edit.newId();
@@ -95,7 +98,10 @@ record TableCreation(SchemaEdit edit) {
                         oid,
                         schemaOid,
                         name.name(),
-                        new TablePlacement(edit).place(oid, name.name(), options)));
+                        SchemaDefinition.isTemporary(oid)
+                                ? TemporaryEdits.newStorage(edit, options)
+                                : new TablePlacement(edit).place(oid, name.name(), options)));
+        new Tuning(edit).setPersistence(oid, persistence);
         return OptionalInt.of(oid);
     }
 

@@ -32,7 +32,7 @@ record Views(SchemaEdit edit) {
         if (create.columns().size() > query.columns().size())
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "CREATE VIEW specifies more column names than columns");
-        int schemaOid = edit.schemaFor(create.name());
+        int schemaOid = TemporaryEdits.schemaForView(edit, create.name(), dependencies);
         String name = create.name().name();
         RelationDefinition old =
                 create.orReplace() ? edit.catalog().relation(schemaOid, name).orElse(null) : null;

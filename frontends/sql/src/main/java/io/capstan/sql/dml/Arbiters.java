@@ -33,9 +33,18 @@ final class Arbiters {
     private Arbiters() {}
 
     static List<IndexDefinition> of(Dml.OnConflict clause, TableDefinition table, RowScope scope) {
+        List<IndexDefinition> arbiters = find(clause, table, scope);
+        if (arbiters.stream().noneMatch(IndexDefinition::isDeferrable)) return arbiters;
+        throw new SqlException(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+    }
+
+    private static List<IndexDefinition> find(
+            Dml.OnConflict clause, TableDefinition table, RowScope scope) {
         List<IndexDefinition> unique =
                 table.indexes().stream()
-                        .filter(index -> index.isUnique() && index.isMaintained())
+                        .filter(index -> index.isDeclaredUnique() && index.isMaintained())
                         .toList();
         if (clause.constraint() != null) return List.of(named(clause.constraint(), table));
         if (clause.target().isEmpty()) return unique;
@@ -66,7 +75,7 @@ final class Arbiters {
     private static List<IndexDefinition> matching(
             TableDefinition table, Set<String> keys, Expression condition, RowScope scope) {
         return table.indexes().stream()
-                .filter(index -> index.isUnique() && index.isValid())
+                .filter(index -> index.isDeclaredUnique() && index.isValid())
                 .filter(index ->
                         keysOf(index, table, scope).equals(keys) && covers(index, condition, scope))
                 .toList();

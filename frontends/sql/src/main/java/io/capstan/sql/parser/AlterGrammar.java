@@ -4,8 +4,10 @@ import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Ddl.ObjectKind;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SequenceOption;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TypeName;
+import java.util.ArrayList;
 import java.util.List;
 
 /// ALTER TABLE, ALTER SEQUENCE, and RENAME TO for every kind of object.
@@ -32,6 +34,12 @@ final class AlterGrammar {
             return StoredSettingGrammar.ofDatabase(in, name.name());
         }
         AlterAction options = kind == ObjectKind.INDEX ? TuningGrammar.options(in) : null;
+        if (kind == ObjectKind.INDEX && in.acceptPhrase("attach", "partition")) {
+            options = new AlterAction.Attach(NameGrammar.qualified(in), null);
+        }
+        if (kind == ObjectKind.SEQUENCE) {
+            options = TuningGrammar.logging(in);
+        }
         if (options != null) {
             return new Ddl.AlterTable(kind, name, ifExists, List.of(options));
         }
@@ -74,24 +82,24 @@ final class AlterGrammar {
     }
 
     private static AlterAction action(Tokens in, String table) {
+        AlterAction ofParent = PartitionGrammar.action(in);
+        if (ofParent != null) {
+            return ofParent;
+        }
         AlterAction tuning = TuningGrammar.ofTable(in);
         if (tuning != null) {
             return tuning;
         }
         in.refuseAny(
                 "ALTER TABLE ...",
-                "attach",
-                "detach",
                 "disable",
                 "enable",
                 "force",
-                "inherit",
                 "no",
                 "not",
                 "of",
                 "options",
-                "owner",
-                "replica");
+                "owner");
         return switch (in.expectAny("add", "drop", "alter", "validate", "set")) {
             case "validate" -> {
                 in.expect("constraint");
@@ -101,7 +109,7 @@ final class AlterGrammar {
             case "drop" -> drop(in);
             case "alter" -> alterColumn(in);
             default -> {
-                in.refuseAny("ALTER TABLE ... SET", "access", "schema", "tablespace", "unlogged");
+                in.refuseAny("ALTER TABLE ... SET", "schema");
                 yield new AlterAction.SetOptions(OptionGrammar.assignments(in));
             }
         };
@@ -127,7 +135,10 @@ final class AlterGrammar {
     }
 
     private static AlterAction alterColumn(Tokens in) {
-        in.refuse("constraint", "ALTER CONSTRAINT");
+        if (in.accept("constraint")) {
+            String name = NameGrammar.name(in);
+            return ConstraintAttributes.read(in, true).alter(name);
+        }
         in.accept("column");
         if (in.at(Token.Kind.INTEGER)) {
             throw in.unsupported("ALTER COLUMN by number");
@@ -138,13 +149,8 @@ final class AlterGrammar {
             return tuning;
         }
         in.refuseAny("ALTER COLUMN ...", "options");
-        if (in.at("restart")) {
-            return identityChange(
-                    in, new AlterAction.RestartIdentity(column, SequenceGrammar.option(in)));
-        }
-        if (in.accept("set", "generated")) {
-            return identityChange(
-                    in, new AlterAction.SetGenerated(column, ColumnClauses.alwaysOrByDefault(in)));
+        if (atIdentityOption(in)) {
+            return identityOptions(in, column);
         }
         return switch (in.expectAny("set", "drop", "add", "type")) {
             case "set" -> setProperty(in, column);
@@ -156,9 +162,26 @@ final class AlterGrammar {
         };
     }
 
-    private static AlterAction identityChange(Tokens in, AlterAction change) {
-        in.refuseAny("a change of an identity column followed by", "set", "restart");
-        return change;
+    private static boolean atIdentityOption(Tokens in) {
+        return in.at("restart")
+                || (in.at("set")
+                        && in.following()
+                                .syntax()
+                                .matches(
+                                        "generated|as|cache|cycle|increment|maxvalue|minvalue|no|start"));
+    }
+
+    private static AlterAction identityOptions(Tokens in, String column) {
+        Boolean always = null;
+        List<SequenceOption> options = new ArrayList<>();
+        while (atIdentityOption(in)) {
+            if (in.accept("set") && in.accept("generated")) {
+                always = ColumnClauses.alwaysOrByDefault(in);
+            } else {
+                in.add(options, SequenceGrammar.option(in));
+            }
+        }
+        return new AlterAction.SetIdentityOptions(column, always, List.copyOf(options));
     }
 
     private static AlterAction setProperty(Tokens in, String column) {
@@ -168,19 +191,7 @@ final class AlterGrammar {
         if (in.acceptPhrase("not", "null")) {
             return new AlterAction.SetNotNull(column, true);
         }
-        in.refuseAny(
-                "ALTER COLUMN ... SET",
-                "as",
-                "cache",
-                "cycle",
-                "increment",
-                "maxvalue",
-                "minvalue",
-                "no",
-                "owned",
-                "restart",
-                "sequence",
-                "start");
+
         in.expect("data", "type");
         return setType(in, column);
     }
@@ -192,7 +203,9 @@ final class AlterGrammar {
         if (in.acceptPhrase("not", "null")) {
             return new AlterAction.SetNotNull(column, false);
         }
-        in.refuse("expression", "DROP EXPRESSION");
+        if (in.accept("expression")) {
+            return new AlterAction.DropExpression(column, in.acceptPhrase("if", "exists"));
+        }
         in.expect("identity");
         return new AlterAction.DropIdentity(column, in.acceptPhrase("if", "exists"));
     }

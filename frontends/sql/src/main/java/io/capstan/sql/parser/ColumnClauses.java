@@ -30,7 +30,21 @@ final class ColumnClauses {
         int position = in.position();
         var clauses = new ColumnClauses(table, NameGrammar.name(in));
         TypeName type = TypeGrammar.type(in);
-        in.refuseAny("a column with", "compression", "options");
+        if (in.accept("compression")) in.nextIf(in.current().value().matches("default|pglz|lz4"));
+        in.refuseAny("a column with", "options");
+        return read(in, clauses, type, position);
+    }
+
+    /// A column of a partition, which has the type of its parent's column.
+    static ColumnDefinition options(Tokens in, String table) {
+        int position = in.position();
+        var clauses = new ColumnClauses(table, NameGrammar.name(in));
+        in.acceptPhrase("with", "options");
+        return read(in, clauses, Parser.parseTypeName("unknown"), position);
+    }
+
+    private static ColumnDefinition read(
+            Tokens in, ColumnClauses clauses, TypeName type, int position) {
         while (in.at(Token.Kind.WORD)) {
             clauses.readClause(in);
         }

@@ -1,5 +1,9 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.KeyClauses;
 import io.capstan.sql.syntax.TableConstraint;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +14,7 @@ final class ConstraintAttributes {
     private @Nullable Boolean deferrable;
     private @Nullable Boolean initiallyDeferred;
     private boolean notValid;
+    private boolean noInherit;
 
     private ConstraintAttributes(int position) {
         this.position = position;
@@ -32,36 +37,90 @@ final class ConstraintAttributes {
         return notValid;
     }
 
+    AlterAction alter(String constraint) {
+        return new AlterAction.AlterConstraint(constraint, canDefer(), isDeferred());
+    }
+
+    private boolean isDeferred() {
+        return Objects.equals(initiallyDeferred, true);
+    }
+
+    private boolean canDefer() {
+        return isDeferred() || Objects.equals(deferrable, true);
+    }
+
     TableConstraint applyTo(TableConstraint constraint) {
-        boolean deferred = Objects.equals(initiallyDeferred, true);
-        boolean canDefer = deferred || Objects.equals(deferrable, true);
-        if (constraint instanceof TableConstraint.ForeignKey key) {
-            return new TableConstraint.ForeignKey(
-                    key.name(),
-                    key.columns(),
-                    key.referencedTable(),
-                    key.referencedColumns(),
-                    key.matchFull(),
-                    key.onUpdate(),
-                    key.onDelete(),
-                    canDefer,
-                    deferred,
-                    key.position());
-        }
-        if (canDefer) {
-            throw new UnsupportedSyntaxException(
-                    "DEFERRABLE on anything but a foreign key", position);
-        }
-        if (notValid && !(constraint instanceof TableConstraint.Check)) {
-            throw new UnsupportedSyntaxException("NOT VALID on a primary or unique key", position);
-        }
-        return constraint;
+        return switch (constraint) {
+            case TableConstraint.ForeignKey key -> {
+                refuseIf(noInherit, "FOREIGN KEY", "NO INHERIT");
+                yield new TableConstraint.ForeignKey(
+                        key.name(),
+                        key.columns(),
+                        key.referencedTable(),
+                        key.referencedColumns(),
+                        key.matchFull(),
+                        key.onUpdate(),
+                        key.onDelete(),
+                        key.setOnDelete(),
+                        canDefer(),
+                        isDeferred(),
+                        key.position());
+            }
+            case TableConstraint.Check check -> {
+                refuseIf(canDefer(), "CHECK", "DEFERRABLE");
+                yield new TableConstraint.Check(
+                        check.name(),
+                        check.condition(),
+                        check.noInherit() || noInherit,
+                        check.position());
+            }
+            case TableConstraint.PrimaryKey key ->
+                    new TableConstraint.PrimaryKey(
+                            key.name(),
+                            key.columns(),
+                            key.options(),
+                            timed(key.clauses(), "PRIMARY KEY"),
+                            key.position());
+            case TableConstraint.Unique key ->
+                    new TableConstraint.Unique(
+                            key.name(),
+                            key.columns(),
+                            key.nullsNotDistinct(),
+                            key.options(),
+                            timed(key.clauses(), "UNIQUE"),
+                            key.position());
+            case TableConstraint.Exclude key ->
+                    new TableConstraint.Exclude(
+                            key.name(),
+                            key.method(),
+                            key.elements(),
+                            key.operators(),
+                            key.options(),
+                            key.where(),
+                            timed(key.clauses(), "EXCLUDE"),
+                            key.position());
+        };
+    }
+
+    private KeyClauses timed(KeyClauses clauses, String kind) {
+        refuseIf(notValid, kind, "NOT VALID");
+        refuseIf(noInherit, kind, "NO INHERIT");
+        return clauses.withTiming(canDefer(), isDeferred());
+    }
+
+    private void refuseIf(boolean marked, String kind, String phrase) {
+        if (marked)
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            kind + " constraints cannot be marked " + phrase)
+                    .at(position);
     }
 
     private void readPhrase(Tokens in) {
         int phrasePosition = in.position();
-        in.refuse("no", "NO INHERIT");
-        if (in.accept("not", "valid")) {
+        if (in.acceptPhrase("no", "inherit")) {
+            noInherit = true;
+        } else if (in.accept("not", "valid")) {
             notValid = true;
         } else if (in.accept("initially")) {
             initiallyDeferred =

@@ -1,10 +1,16 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.IndexElement;
+import io.capstan.sql.syntax.KeyClauses;
+import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.syntax.TableConstraint;
 import io.capstan.sql.syntax.TableConstraint.Action;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,11 +30,16 @@ final class ConstraintGrammar {
     static AlterAction.AddConstraint ofTable(Tokens in) {
         int position = in.position();
         String name = in.accept("constraint") ? NameGrammar.name(in) : null;
-        in.refuse("exclude", "an EXCLUDE constraint");
         TableConstraint constraint =
-                in.acceptPhrase("foreign", "key")
-                        ? references(in, name, NameGrammar.columns(in), position)
-                        : keyOrCheck(in, name, () -> keyColumns(in), position);
+                in.accept("exclude")
+                        ? exclusion(in, name, position)
+                        : in.acceptPhrase("foreign", "key")
+                                ? references(in, name, NameGrammar.columns(in), position)
+                                : keyOrCheck(
+                                        in,
+                                        name,
+                                        () -> in.at("using") ? List.of() : NameGrammar.columns(in),
+                                        position);
         var attributes = ConstraintAttributes.read(in, true);
         return new AlterAction.AddConstraint(attributes.applyTo(constraint), attributes.notValid());
     }
@@ -54,32 +65,51 @@ final class ConstraintGrammar {
             Tokens in, @Nullable String name, Supplier<List<String>> columns, int position) {
         if (in.accept("check")) {
             SourceExpr condition = in.parenthesized(ExpressionGrammar::withText);
-            in.refuse("no", "NO INHERIT");
-            return new TableConstraint.Check(name, condition, position);
+            return new TableConstraint.Check(name, condition, in.accept("no", "inherit"), position);
         }
-        TableConstraint key;
-        if (in.accept("unique")) {
-            boolean nullsNotDistinct = nullsNotDistinct(in);
-            key =
-                    new TableConstraint.Unique(
-                            name,
-                            columns.get(),
-                            nullsNotDistinct,
-                            OptionGrammar.with(in),
-                            position);
-        } else {
-            in.expect("primary", "key");
-            key =
-                    new TableConstraint.PrimaryKey(
-                            name, columns.get(), OptionGrammar.with(in), position);
-        }
-        in.refuseAny("a key constraint followed by", "include", "using");
-        return key;
+        boolean unique = in.accept("unique");
+        if (!unique) in.expect("primary", "key");
+        boolean nullsNotDistinct = unique && nullsNotDistinct(in);
+        List<String> names = columns.get();
+        String index =
+                names.isEmpty() && in.acceptPhrase("using", "index") ? NameGrammar.name(in) : null;
+        var clauses = new KeyClauses(include(in), index, false, false);
+        return unique
+                ? new TableConstraint.Unique(
+                        name, names, nullsNotDistinct, indexOptions(in), clauses, position)
+                : new TableConstraint.PrimaryKey(name, names, indexOptions(in), clauses, position);
     }
 
-    private static List<String> keyColumns(Tokens in) {
-        in.refuse("using", "a constraint USING INDEX");
-        return NameGrammar.columns(in);
+    private static TableConstraint exclusion(Tokens in, @Nullable String name, int position) {
+        String method = in.accept("using") ? NameGrammar.name(in) : "btree";
+        List<String> operators = new ArrayList<>();
+        List<IndexElement> elements =
+                in.parenthesizedList(_ -> {
+                    IndexElement element = SortGrammar.indexElement(in);
+                    in.expect("with");
+                    operators.add(
+                            in.nextIf(
+                                            in.at(Token.Kind.OPERATOR)
+                                                    || in.atAny("=", "<>", "<", ">", "<=", ">="))
+                                    .value());
+                    return element;
+                });
+        var clauses = new KeyClauses(include(in), null, false, false);
+        List<Option> options = indexOptions(in);
+        SourceExpr where =
+                in.accept("where") ? in.parenthesized(ExpressionGrammar::withText) : null;
+        return new TableConstraint.Exclude(
+                name, method, elements, List.copyOf(operators), options, where, clauses, position);
+    }
+
+    private static List<String> include(Tokens in) {
+        return in.accept("include") ? NameGrammar.columns(in) : List.of();
+    }
+
+    private static List<Option> indexOptions(Tokens in) {
+        List<Option> options = OptionGrammar.with(in);
+        if (in.acceptPhrase("using", "index", "tablespace")) TableGrammar.defaultTablespace(in);
+        return options;
     }
 
     private static TableConstraint references(
@@ -92,10 +122,21 @@ final class ConstraintGrammar {
         }
         boolean matchFull = in.accept("match") && in.expectAny("full", "simple").equals("full");
         Map<String, Action> actions = new TreeMap<>();
+        List<String> setOnDelete = List.of();
         while (actions.size() < 2 && in.accept("on")) {
             Token event =
                     in.nextIf(in.atAny("update", "delete") && !actions.containsKey(in.syntax()));
-            actions.put(event.value(), action(in));
+            Action action = action(in);
+            actions.put(event.value(), action);
+            if (!in.at("(") || (action != Action.SET_NULL && action != Action.SET_DEFAULT))
+                continue;
+            if (event.value().equals("update"))
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "a column list with "
+                                + action.name().replace('_', ' ')
+                                + " is only supported for ON DELETE actions");
+            setOnDelete = NameGrammar.columns(in);
         }
         return new TableConstraint.ForeignKey(
                 name,
@@ -105,6 +146,7 @@ final class ConstraintGrammar {
                 matchFull,
                 actions.getOrDefault("update", Action.NO_ACTION),
                 actions.getOrDefault("delete", Action.NO_ACTION),
+                setOnDelete,
                 false,
                 false,
                 position);
@@ -119,11 +161,8 @@ final class ConstraintGrammar {
                     ? Action.CASCADE
                     : Action.RESTRICT;
         }
-        Action action =
-                in.expectAny("null", "default").equals("null")
-                        ? Action.SET_NULL
-                        : Action.SET_DEFAULT;
-        in.refuse("(", "a foreign key action with a column list");
-        return action;
+        return in.expectAny("null", "default").equals("null")
+                ? Action.SET_NULL
+                : Action.SET_DEFAULT;
     }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sql.parser;
 
-import io.capstan.sql.syntax.ColumnDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Ddl.Persistence;
 import io.capstan.sql.syntax.IndexElement;
@@ -9,7 +8,6 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.syntax.Statement;
-import io.capstan.sql.syntax.TableConstraint;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,99 +21,23 @@ final class CreateGrammar {
             return NoEffectGrammar.createExtension(in);
         }
         boolean orReplace = in.acceptPhrase("or", "replace");
-        Persistence persistence = persistence(in);
+        Persistence persistence = TableGrammar.persistence(in);
         ObjectGrammar.refuseOtherKinds(in, "CREATE");
         if (!orReplace && in.accept("table")) {
-            return table(in, persistence);
-        }
-        if (persistence != Persistence.PERMANENT) {
-            in.refuseAny("CREATE " + persistence, "view", "sequence");
-            throw in.syntaxError();
+            return TableGrammar.create(in, persistence);
         }
         if (orReplace || in.at("view")) {
-            return view(in, orReplace);
+            return view(in, orReplace, persistence);
+        }
+        if (persistence != Persistence.PERMANENT && !in.at("sequence")) {
+            throw in.syntaxError();
         }
         return switch (in.syntax()) {
-            case "sequence" -> sequence(in);
+            case "sequence" -> sequence(in, persistence);
             case "schema" -> schema(in);
             case "database" -> database(in);
             default -> index(in);
         };
-    }
-
-    private static Persistence persistence(Tokens in) {
-        if (in.acceptAny("local", "global") || in.atAny("temp", "temporary")) {
-            in.expectAny("temp", "temporary");
-            return Persistence.TEMPORARY;
-        }
-        return in.accept("unlogged") ? Persistence.UNLOGGED : Persistence.PERMANENT;
-    }
-
-    private static Statement table(Tokens in, Persistence persistence) {
-        boolean ifNotExists = ObjectGrammar.ifNotExists(in);
-        QualifiedName name = NameGrammar.qualified(in);
-        in.refuseAny("CREATE TABLE ...", "of", "partition");
-        List<String> columns = List.of();
-        if (in.accept("(")) {
-            boolean onlyNames =
-                    in.current().isName() && List.of(",", ")").contains(in.following().syntax());
-            if (!onlyNames) {
-                return tableWithColumns(in, name, ifNotExists, persistence);
-            }
-            columns = in.list(NameGrammar::name);
-            in.expect(")");
-        }
-        List<Option> options = tableOptions(in);
-        in.expect("as");
-        in.refuse("execute", "CREATE TABLE AS EXECUTE");
-        return new Ddl.CreateTableAs(
-                name,
-                ifNotExists,
-                persistence,
-                columns,
-                options,
-                QueryGrammar.query(in),
-                withData(in));
-    }
-
-    private static Statement tableWithColumns(
-            Tokens in, QualifiedName name, boolean ifNotExists, Persistence persistence) {
-        List<ColumnDefinition> columns = new ArrayList<>();
-        List<TableConstraint> constraints = new ArrayList<>();
-        for (boolean more = !in.at(")"); more; more = in.accept(",")) {
-            in.refuse("like", "CREATE TABLE ... LIKE");
-            if (ConstraintGrammar.atTableConstraint(in)) {
-                in.add(constraints, ConstraintGrammar.ofTable(in).constraint());
-            } else {
-                in.add(columns, ColumnClauses.definition(in, name.name()));
-            }
-        }
-        in.expect(")");
-        return new Ddl.CreateTable(
-                name,
-                ifNotExists,
-                persistence,
-                List.copyOf(columns),
-                List.copyOf(constraints),
-                tableOptions(in));
-    }
-
-    private static List<Option> tableOptions(Tokens in) {
-        in.refuseAny("CREATE TABLE ...", "inherits", "partition", "using");
-        List<Option> options =
-                in.acceptPhrase("without", "oids") ? List.of() : OptionGrammar.with(in);
-        in.refuse("on", "CREATE TABLE ... ON COMMIT");
-        in.refuse("tablespace", "TABLESPACE");
-        return options;
-    }
-
-    private static boolean withData(Tokens in) {
-        if (!in.accept("with")) {
-            return true;
-        }
-        boolean withData = !in.accept("no");
-        in.expect("data");
-        return withData;
     }
 
     private static Statement index(Tokens in) {
@@ -134,7 +56,7 @@ final class CreateGrammar {
                         : List.of();
         boolean nullsNotDistinct = ConstraintGrammar.nullsNotDistinct(in);
         List<Option> options = OptionGrammar.with(in);
-        in.refuse("tablespace", "TABLESPACE");
+        if (in.accept("tablespace")) TableGrammar.defaultTablespace(in);
         SourceExpr where = in.accept("where") ? ExpressionGrammar.withText(in) : null;
         return new Ddl.CreateIndex(
                 name,
@@ -161,9 +83,9 @@ final class CreateGrammar {
         return column;
     }
 
-    private static Statement view(Tokens in, boolean orReplace) {
+    private static Statement view(Tokens in, boolean orReplace, Persistence persistence) {
         in.expect("view");
-        QualifiedName name = NameGrammar.qualified(in);
+        QualifiedName name = TableGrammar.viewName(in, persistence);
         List<String> columns = NameGrammar.optionalColumns(in);
         in.refuse("with", "CREATE VIEW with options");
         in.expect("as");
@@ -173,12 +95,15 @@ final class CreateGrammar {
         return new Ddl.CreateView(name, orReplace, columns, query, in.textSince(first));
     }
 
-    private static Statement sequence(Tokens in) {
+    private static Statement sequence(Tokens in, Persistence persistence) {
         in.expect("sequence");
         boolean ifNotExists = ObjectGrammar.ifNotExists(in);
-        QualifiedName name = NameGrammar.qualified(in);
+        QualifiedName name = TableGrammar.newName(in, persistence);
         return new Ddl.CreateSequence(
-                name, ifNotExists, in.atStatementEnd() ? List.of() : SequenceGrammar.options(in));
+                name,
+                ifNotExists,
+                persistence,
+                in.atElementEnd() ? List.of() : SequenceGrammar.options(in));
     }
 
     private static Statement schema(Tokens in) {
@@ -186,8 +111,9 @@ final class CreateGrammar {
         boolean ifNotExists = ObjectGrammar.ifNotExists(in);
         in.refuseAny("CREATE SCHEMA", "authorization");
         String name = NameGrammar.name(in);
-        in.refuseAny("CREATE SCHEMA ...", "authorization", "create", "grant");
-        return new Ddl.CreateSchema(name, ifNotExists);
+        in.refuseAny("CREATE SCHEMA ...", "authorization");
+        return new Ddl.CreateSchema(
+                name, ifNotExists, TableGrammar.schemaElements(in, ifNotExists));
     }
 
     private static Statement database(Tokens in) {

@@ -40,10 +40,11 @@ final class NameGrammar {
         return fromParts(dotted(in), position);
     }
 
-    /// A table's name. ONLY and `*` change nothing, because no table inherits from another.
+    /// A table's name, with ONLY before it or `*` after it.
     static QualifiedName table(Tokens in) {
         if (in.accept("only")) {
-            return in.at("(") ? in.parenthesized(NameGrammar::tableName) : tableName(in);
+            return (in.at("(") ? in.parenthesized(NameGrammar::tableName) : tableName(in))
+                    .withOnly();
         }
         QualifiedName name = tableName(in);
         in.accept("*");

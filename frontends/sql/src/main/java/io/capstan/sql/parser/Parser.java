@@ -89,8 +89,9 @@ public final class Parser {
             if (!in.atStatementEnd()) {
                 throw in.syntaxError();
             }
-            return statement;
+            return TableGrammar.applyInto(in, statement);
         } catch (UnsupportedSyntaxException unsupported) {
+            in.intoClauses().clear();
             while (!in.atStatementEnd()) {
                 in.next();
             }

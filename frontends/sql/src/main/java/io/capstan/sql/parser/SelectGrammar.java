@@ -8,6 +8,7 @@ import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.syntax.Window;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /// One SELECT, from its list to its WINDOW clause.
 final class SelectGrammar {
@@ -22,14 +23,17 @@ final class SelectGrammar {
                         : List.of();
         List<SelectItem> items =
                 !distinct && endsItem(in.current()) ? List.of() : in.list(SelectGrammar::item);
-        in.refuse("into", "SELECT INTO");
+        UnaryOperator<Query.Select> into =
+                in.accept("into") ? TableGrammar.into(in) : UnaryOperator.identity();
         List<FromItem> from = SystemTimeGrammar.after(in, FromGrammar.after(in, "from"));
         Expr where = ExpressionGrammar.after(in, "where");
         List<Expr> groupBy = groupBy(in);
         Expr having = ExpressionGrammar.after(in, "having");
         List<Window.Definition> windows =
                 in.accept("window") ? in.list(WindowGrammar::definition) : List.of();
-        return new Query.Select(distinct, distinctOn, items, from, where, groupBy, having, windows);
+        return into.apply(
+                new Query.Select(
+                        distinct, distinctOn, items, from, where, groupBy, having, windows));
     }
 
     static SelectItem item(Tokens in) {

@@ -20,7 +20,7 @@ final class SequenceGrammar {
                 throw Tokens.error("conflicting or redundant options", position);
             }
             options.add(option);
-        } while (in.at(Token.Kind.WORD));
+        } while (in.at(Token.Kind.WORD) && !in.atElementEnd());
         return List.copyOf(options);
     }
 

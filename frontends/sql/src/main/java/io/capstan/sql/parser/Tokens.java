@@ -18,6 +18,7 @@ final class Tokens {
     private final String text;
     private final Lexer lexer;
     private final NestingLimit nesting = new NestingLimit();
+    private final List<TableGrammar.Into> intoClauses = new ArrayList<>();
     private Token current;
     private @Nullable Token following;
 
@@ -36,6 +37,11 @@ final class Tokens {
 
     NestingLimit nesting() {
         return nesting;
+    }
+
+    /// Those of the statement so far.
+    List<TableGrammar.Into> intoClauses() {
+        return intoClauses;
     }
 
     Token current() {
@@ -122,6 +128,11 @@ final class Tokens {
 
     boolean atStatementEnd() {
         return at(Kind.END) || at(";");
+    }
+
+    /// Also where the next element of CREATE SCHEMA begins.
+    boolean atElementEnd() {
+        return atStatementEnd() || at("create") || at("grant");
     }
 
     boolean accept(String syntax) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// options, statistics, clustering and triggers. Each method returns null, and reads nothing, at
 /// any other action.
 final class TuningGrammar {
-    private static final AlterAction NO_EFFECT = new AlterAction.WithoutEffect(null, null);
+    private static final AlterAction NO_EFFECT = new AlterAction.WithoutEffect();
 
     private TuningGrammar() {}
 
@@ -22,31 +22,55 @@ final class TuningGrammar {
     static @Nullable AlterAction ofTable(Tokens in) {
         if (in.accept("enable", "trigger")) return triggers(in, true);
         if (in.accept("disable", "trigger")) return triggers(in, false);
-        if (in.accept("cluster", "on"))
-            return new AlterAction.WithoutEffect(null, NameGrammar.name(in));
-        if (in.accept("set", "without")) {
-            in.expectAny("cluster", "oids");
+        if (in.accept("cluster", "on")) return new AlterAction.ClusterOn(NameGrammar.name(in));
+        if (in.accept("set", "without"))
+            return in.expectAny("cluster", "oids").equals("oids")
+                    ? NO_EFFECT
+                    : new AlterAction.ClusterOn(null);
+        if (in.acceptPhrase("replica", "identity")) return replicaIdentity(in);
+        if (in.accept("set", "tablespace")) {
+            TableGrammar.defaultTablespace(in);
+            return NO_EFFECT;
+        }
+        if (in.accept("set", "access")) {
+            in.expect("method");
+            TableGrammar.heap(in);
             return NO_EFFECT;
         }
         if (in.accept("disable", "row")) {
             in.expect("level", "security");
             return NO_EFFECT;
         }
-        return in.accept("set", "logged") ? NO_EFFECT : options(in);
+        AlterAction logging = logging(in);
+        return logging != null ? logging : options(in);
+    }
+
+    static @Nullable AlterAction logging(Tokens in) {
+        if (in.accept("set", "logged")) return new AlterAction.SetLogged(true);
+        return in.accept("set", "unlogged") ? new AlterAction.SetLogged(false) : null;
+    }
+
+    private static AlterAction replicaIdentity(Tokens in) {
+        if (in.acceptPhrase("using", "index"))
+            return new AlterAction.ReplicaIdentity('i', NameGrammar.name(in));
+        return new AlterAction.ReplicaIdentity(
+                in.expectAny("default", "full", "nothing").charAt(0), null);
     }
 
     static @Nullable AlterAction ofColumn(Tokens in, String column) {
-        if (in.accept("set", "statistics")) {
-            in.acceptAny("-", "+");
-            LiteralGrammar.unsignedInt(in);
-        } else if (in.accept("set", "storage")) {
-            word(in, "plain|external|extended|main");
-        } else if (in.accept("set", "compression")) {
-            word(in, "default|pglz|lz4");
-        } else if (options(in) == null) {
-            return null;
-        }
-        return new AlterAction.WithoutEffect(column, null);
+        if (in.accept("set", "statistics"))
+            return new AlterAction.TuneColumn(
+                    column, "statistics", Long.toString(LiteralGrammar.signedLong(in)));
+        if (in.accept("set", "storage"))
+            return new AlterAction.TuneColumn(column, "storage", NameGrammar.name(in));
+        if (in.accept("set", "compression"))
+            return new AlterAction.TuneColumn(column, "compression", NameGrammar.label(in));
+        AlterAction options = options(in);
+        if (options instanceof AlterAction.SetOptions set)
+            return new AlterAction.ColumnOptions(column, set.options(), false);
+        return options instanceof AlterAction.ResetOptions reset
+                ? new AlterAction.ColumnOptions(column, reset.options(), true)
+                : null;
     }
 
     /// A table has no triggers of the user's.
@@ -54,9 +78,5 @@ final class TuningGrammar {
         if (in.accept("user")) return NO_EFFECT;
         return new AlterAction.SwitchTriggers(
                 in.accept("all") ? null : NameGrammar.name(in), enabled);
-    }
-
-    private static void word(Tokens in, String choices) {
-        in.nextIf(in.current().isLabel() && in.current().value().matches(choices));
     }
 }

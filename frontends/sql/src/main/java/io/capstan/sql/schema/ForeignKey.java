@@ -44,6 +44,21 @@ public record ForeignKey(
         return copy(newName, validated);
     }
 
+    public ForeignKey with(Timing newTiming) {
+        return new ForeignKey(
+                oid,
+                name,
+                columns,
+                parentOid,
+                parentIndexOid,
+                parentColumns,
+                onUpdate,
+                onDelete,
+                matchFull,
+                newTiming,
+                validated);
+    }
+
     public ForeignKey asValidated() {
         return copy(name, true);
     }

@@ -39,6 +39,11 @@ public record IndexDefinition(
         UNIQUE_CONSTRAINT,
         UNIQUE,
         PLAIN,
+        /// This kind and the next three are stored like `PLAIN`, and checked after the writes.
+        DEFERRABLE_PRIMARY_KEY,
+        DEFERRABLE_UNIQUE,
+        EXCLUSION,
+        DEFERRABLE_EXCLUSION,
         /// Finds the rows that refer to a key.
         REFERENCING,
         /// Repeats a primary key, so that the key can be locked while its row is updated.
@@ -53,6 +58,10 @@ public record IndexDefinition(
             @Nullable StoredExpression expression,
             boolean descending,
             boolean nullsFirst) {
+        public Part withKey(int newColumn, @Nullable StoredExpression newExpression) {
+            return new Part(newColumn, newExpression, descending, nullsFirst);
+        }
+
         public static Part ascending(int column) {
             return new Part(column, null, false, false);
         }
@@ -96,12 +105,56 @@ public record IndexDefinition(
         return kind == Kind.PRIMARY_KEY;
     }
 
+    /// Whether it cannot hold two entries with the same values, even for a moment.
     public boolean isUnique() {
-        return kind != Kind.PLAIN && kind != Kind.REFERENCING;
+        return kind != Kind.PLAIN && kind != Kind.REFERENCING && !isCheckedLater();
+    }
+
+    public boolean isDeclaredPrimary() {
+        return isPrimary() || kind == Kind.DEFERRABLE_PRIMARY_KEY;
+    }
+
+    public boolean isDeclaredUnique() {
+        return isUnique() || (isDeferrable() && !isExclusion());
+    }
+
+    public boolean isDeferrable() {
+        return kind == Kind.DEFERRABLE_PRIMARY_KEY
+                || kind == Kind.DEFERRABLE_UNIQUE
+                || kind == Kind.DEFERRABLE_EXCLUSION;
+    }
+
+    public boolean isExclusion() {
+        return kind == Kind.EXCLUSION || kind == Kind.DEFERRABLE_EXCLUSION;
+    }
+
+    /// Whether its constraint is checked at the end of the statement, or at the commit.
+    public boolean isCheckedLater() {
+        return isDeferrable() || isExclusion();
     }
 
     public boolean isConstraint() {
-        return kind == Kind.PRIMARY_KEY || kind == Kind.UNIQUE_CONSTRAINT;
+        return kind == Kind.PRIMARY_KEY || kind == Kind.UNIQUE_CONSTRAINT || isCheckedLater();
+    }
+
+    /// The same index with another identity, for another table or as another kind.
+    public IndexDefinition copy(
+            int newOid,
+            String newName,
+            Kind newKind,
+            int newConstraintOid,
+            int newStorageId,
+            List<Part> newParts,
+            @Nullable StoredExpression newPredicate) {
+        return new IndexDefinition(
+                newOid,
+                newName,
+                newKind,
+                newConstraintOid,
+                newStorageId,
+                newParts,
+                newPredicate,
+                nullsDistinct);
     }
 
     public boolean isHidden() {

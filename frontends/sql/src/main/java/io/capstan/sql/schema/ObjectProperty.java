@@ -11,6 +11,16 @@ public enum ObjectProperty {
     /// PostgreSQL's storage options, as `name=value`. They have no effect.
     STORAGE_OPTIONS(1),
 
+    /// A word if the table or sequence is `UNLOGGED`. It is as durable as any other.
+    UNLOGGED(50),
+    /// The oid of the index that `CLUSTER ON` has named.
+    CLUSTERED_ON(51),
+    /// The letter of `pg_class.relreplident`, and after `i` the oid of the index.
+    REPLICA_IDENTITY(52),
+    /// What tunes PostgreSQL for a column, as `number name=value`.
+    COLUMN_TUNING(53),
+    /// What a commit does to a temporary table, unless it keeps the rows.
+    ON_COMMIT(54),
     /// The oids of the foreign keys, from or to the table, that writes to it do not enforce.
     DISABLED_FOREIGN_KEYS(2);
 

@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// All definitions of the database at one moment. It is immutable, so sessions share it, and a plan
 /// is valid for as long as its session uses the same instance. Lists are in the order of oids.
@@ -30,6 +32,8 @@ public final class SqlCatalog {
     private final Map<Name, RelationDefinition> relations = new LinkedHashMap<>();
     private final Map<Integer, List<ObjectComment>> properties = new LinkedHashMap<>();
 
+    private final Map<Integer, List<TableDefinition>> children = new LinkedHashMap<>();
+
     /// Of several entries with one oid, the last one counts.
     public SqlCatalog(long version, Collection<? extends CatalogEntry> content) {
         this.version = version;
@@ -38,6 +42,9 @@ public final class SqlCatalog {
             if (entry instanceof SchemaDefinition schema) schemas.put(schema.name(), schema);
             if (entry instanceof RelationDefinition relation)
                 relations.put(new Name(relation.schemaOid(), relation.name()), relation);
+            if (entry instanceof TableDefinition table)
+                for (int parent : table.traits().parentOids())
+                    children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(table);
             if (entry instanceof ObjectComment stored && ObjectProperty.isStoredIn(stored))
                 properties.computeIfAbsent(stored.objectOid(), _ -> new ArrayList<>()).add(stored);
         }
@@ -99,7 +106,11 @@ public final class SqlCatalog {
     }
 
     public Optional<SchemaDefinition> schema(String name) {
-        return Optional.ofNullable(schemas.get(name));
+        return Optional.ofNullable(
+                schemas.get(
+                        name.equals(SchemaDefinition.TEMPORARY_ALIAS)
+                                ? SchemaDefinition.TEMPORARY.name()
+                                : name));
     }
 
     /// The schema with this oid, which must exist.
@@ -129,6 +140,29 @@ public final class SqlCatalog {
             }
         }
         return Optional.empty();
+    }
+
+    /// The partitions of a table, or the tables that inherit from it.
+    public List<TableDefinition> children(int tableOid) {
+        return Collections.unmodifiableList(children.getOrDefault(tableOid, List.of()));
+    }
+
+    /// The table, then its descendants, each once and level by level.
+    public List<TableDefinition> withDescendants(TableDefinition table) {
+        List<TableDefinition> found = new ArrayList<>(List.of(table));
+        Set<Integer> oids = new TreeSet<>();
+        for (int i = 0; i < found.size(); i++)
+            for (TableDefinition child : children(found.get(i).oid()))
+                if (oids.add(child.oid())) found.add(child);
+        return found;
+    }
+
+    /// The partitioned tables above a partition, the nearest first.
+    public List<TableDefinition> ancestors(TableDefinition table) {
+        List<TableDefinition> found = new ArrayList<>();
+        for (TableDefinition below = table; below.isPartition(); below = found.getLast())
+            found.add(table(below.traits().parentOids().getFirst()));
+        return found;
     }
 
     /// The foreign keys whose parent is this table.

@@ -18,6 +18,7 @@ final class TableCodec {
         FieldCodec.writeList(out, table.allIndexes(), TableCodec::writeIndex);
         FieldCodec.writeList(out, table.checks(), TableCodec::writeCheck);
         FieldCodec.writeList(out, table.foreignKeys(), TableCodec::writeForeignKey);
+        if (!table.traits().equals(TableTraits.NONE)) TableTraitsCodec.write(out, table.traits());
     }
 
     static TableDefinition read(WireReader in, int oid) {
@@ -31,7 +32,8 @@ final class TableCodec {
                 in.varintAsInt(),
                 FieldCodec.readList(in, TableCodec::readIndex),
                 FieldCodec.readList(in, TableCodec::readCheck),
-                FieldCodec.readList(in, TableCodec::readForeignKey));
+                FieldCodec.readList(in, TableCodec::readForeignKey),
+                in.remaining() == 0 ? TableTraits.NONE : TableTraitsCodec.read(in));
     }
 
     private static void writeStorage(WireWriter out, TableStorage storage) {
@@ -81,12 +83,12 @@ final class TableCodec {
                 states[flags >> 1]);
     }
 
-    private static void writePart(WireWriter out, IndexDefinition.Part part) {
+    static void writePart(WireWriter out, IndexDefinition.Part part) {
         FieldCodec.writeOptional(out.varint(part.column()), part.expression());
         out.bool(part.descending()).bool(part.nullsFirst());
     }
 
-    private static IndexDefinition.Part readPart(WireReader in) {
+    static IndexDefinition.Part readPart(WireReader in) {
         return new IndexDefinition.Part(
                 in.varintAsInt(), FieldCodec.readOptional(in), in.bool(), in.bool());
     }

@@ -23,7 +23,8 @@ public record TableDefinition(
         int lastColumnNumber,
         List<IndexDefinition> allIndexes,
         List<CheckConstraint> checks,
-        List<ForeignKey> foreignKeys)
+        List<ForeignKey> foreignKeys,
+        TableTraits traits)
         implements RelationDefinition {
 
     public TableDefinition {
@@ -31,6 +32,31 @@ public record TableDefinition(
         allIndexes = List.copyOf(allIndexes);
         checks = List.copyOf(checks);
         foreignKeys = List.copyOf(foreignKeys);
+    }
+
+    public TableDefinition(
+            int oid,
+            int schemaOid,
+            String name,
+            long version,
+            TableStorage storage,
+            List<TableColumn> columns,
+            int lastColumnNumber,
+            List<IndexDefinition> allIndexes,
+            List<CheckConstraint> checks,
+            List<ForeignKey> foreignKeys) {
+        this(
+                oid,
+                schemaOid,
+                name,
+                version,
+                storage,
+                columns,
+                lastColumnNumber,
+                allIndexes,
+                checks,
+                foreignKeys,
+                TableTraits.NONE);
     }
 
     /// A new table without columns.
@@ -46,6 +72,39 @@ public record TableDefinition(
 
     public Optional<IndexDefinition> primaryKey() {
         return allIndexes.stream().filter(IndexDefinition::isPrimary).findFirst();
+    }
+
+    /// Also a deferrable one, under which the rows are not stored.
+    public Optional<IndexDefinition> declaredPrimaryKey() {
+        return allIndexes.stream().filter(IndexDefinition::isDeclaredPrimary).findFirst();
+    }
+
+    public boolean isPartitioned() {
+        return traits.key() != null;
+    }
+
+    public boolean isPartition() {
+        return traits.bound() != null;
+    }
+
+    public TableDefinition with(TableTraits newTraits) {
+        return new TableDefinition(
+                oid,
+                schemaOid,
+                name,
+                version,
+                storage,
+                columns,
+                lastColumnNumber,
+                allIndexes,
+                checks,
+                foreignKeys,
+                newTraits);
+    }
+
+    /// Replaces the traits of the index, check or foreign key with this oid.
+    public TableDefinition with(int partOid, PartTraits part) {
+        return with(traits.with(partOid, part));
     }
 
     public Optional<TableColumn> column(String columnName) {
@@ -105,7 +164,8 @@ public record TableDefinition(
                 lastColumnNumber,
                 allIndexes,
                 checks,
-                foreignKeys);
+                foreignKeys,
+                traits);
     }
 
     public TableDefinition withVersion(long newVersion) {
@@ -139,16 +199,21 @@ public record TableDefinition(
 
     public TableDefinition withoutColumn(int number) {
         return containing(
-                remove(columns, number, TableColumn::number), allIndexes, checks, foreignKeys);
+                        remove(columns, number, TableColumn::number),
+                        allIndexes,
+                        checks,
+                        foreignKeys)
+                .with(traits.withLocal(number, true));
     }
 
     /// Removes the index, check or foreign key with this oid.
     public TableDefinition without(int partOid) {
         return containing(
-                columns,
-                remove(allIndexes, partOid, IndexDefinition::oid),
-                remove(checks, partOid, CheckConstraint::oid),
-                remove(foreignKeys, partOid, ForeignKey::oid));
+                        columns,
+                        remove(allIndexes, partOid, IndexDefinition::oid),
+                        remove(checks, partOid, CheckConstraint::oid),
+                        remove(foreignKeys, partOid, ForeignKey::oid))
+                .with(partOid, PartTraits.NONE);
     }
 
     private TableDefinition stored(long newVersion, TableStorage newStorage) {
@@ -162,7 +227,8 @@ public record TableDefinition(
                 lastColumnNumber,
                 allIndexes,
                 checks,
-                foreignKeys);
+                foreignKeys,
+                traits);
     }
 
     private TableDefinition containing(
@@ -183,7 +249,8 @@ public record TableDefinition(
                 last,
                 newIndexes,
                 newChecks,
-                newKeys);
+                newKeys,
+                traits);
     }
 
     private static <T> List<T> replace(List<T> items, T item, Function<T, Integer> id) {

@@ -13,8 +13,19 @@ import java.util.List;
 ///   columns themselves
 /// @param options those of `WITH (...)`, as `name=value`
 public record TableStorage(Keyspace keyspace, int id, List<String> options) {
+    private static final Keyspace TEMPORARY = new Keyspace("temporary tables", true, true, true);
+
     public TableStorage {
         options = List.copyOf(options);
+    }
+
+    /// The rows of a temporary table are in the memory of its session.
+    public static TableStorage temporary(int id) {
+        return new TableStorage(TEMPORARY, id, List.of());
+    }
+
+    public boolean isTemporary() {
+        return keyspace.equals(TEMPORARY);
     }
 
     public boolean isKeyValueTable() {

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.Command;
@@ -41,6 +42,7 @@ record LockCommand(SessionContext context, Command.Lock lock) {
     }
 
     private void add(RelationDefinition relation, Map<Integer, RelationDefinition> relations) {
+        if (SchemaDefinition.isTemporary(relation.oid())) return;
         if (relations.putIfAbsent(relation.oid(), relation) != null) return;
         context.require(
                 lock.mode() == TableLockMode.ACCESS_SHARE ? Privilege.READ : Privilege.WRITE,

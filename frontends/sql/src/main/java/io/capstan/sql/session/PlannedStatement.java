@@ -141,7 +141,10 @@ final class PlannedStatement implements PreparedStatement {
     /// `last` says that the implicit transaction ends after this statement.
     StatementResult run(@Nullable Object[] parameters, boolean last) {
         requireAllowed();
-        if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl))
+        if (statement instanceof Ddl ddl
+                && ConcurrentIndexes.handles(ddl)
+                && !(context.database().temporary().exist()
+                        && ConcurrentIndexes.namesTemporaryTable(ddl, context.names())))
             return new OnlineSession(session).run(ddl);
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
         StatementRunner.Mode mode = mode(last);

@@ -114,7 +114,7 @@ final class RowPlan implements Plan {
     }
 
     Execution start(@Nullable Object[] parameters) {
-        if (!onlyReads())
+        if (!onlyReads() && !bound.writesOnlyTemporaryTables())
             context.requireReadWrite(
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()

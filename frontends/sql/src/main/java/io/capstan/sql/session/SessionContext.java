@@ -20,6 +20,7 @@ import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.TableStatistics;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
@@ -105,6 +106,9 @@ final class SessionContext implements WriteContext, PlanningContext {
                                 database, environment, deadline.client(), sessionBits));
         this.sequences = new Sequences(database);
         this.accounting = new MemoryAccounting(environment.memory(), state);
+        database.temporary()
+                .chargeTo(
+                        accounting.statement().outlasting(), environment.memory().limitBytes() / 2);
         this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
     }
@@ -115,7 +119,7 @@ final class SessionContext implements WriteContext, PlanningContext {
 
     @Override
     public void require(Privilege privilege, Relation relation) {
-        access.require(privilege, relation);
+        if (!SchemaDefinition.isTemporary(relation.oid())) access.require(privilege, relation);
     }
 
     Database database() {
@@ -237,7 +241,10 @@ final class SessionContext implements WriteContext, PlanningContext {
     @Override
     public CatalogNamespace names() {
         SqlTransaction transaction = state.started();
-        SqlCatalog catalog = transaction == null ? database.cachedCatalog() : transaction.catalog();
+        SqlCatalog catalog =
+                transaction == null
+                        ? database.temporary().over(database.cachedCatalog())
+                        : transaction.catalog();
         List<String> searchPath = settings.parsed().searchPath();
         if (names == null || !names.isFor(catalog, searchPath)) {
             writableTables.clear();

@@ -7,6 +7,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.function.builtin.BuiltIns;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
@@ -91,12 +92,13 @@ final class SessionFunctions {
     }
 
     private static long nextValue(Arguments call) {
-        context(call).requireReadWrite("nextval()");
+        if (!SchemaDefinition.isTemporary(call.int8(0)))
+            context(call).requireReadWrite("nextval()");
         return context(call).sequences().nextValue(sequence(call));
     }
 
     private static long setValue(Arguments call, boolean called) {
-        context(call).requireReadWrite("setval()");
+        if (!SchemaDefinition.isTemporary(call.int8(0))) context(call).requireReadWrite("setval()");
         context(call).sequences().set(sequence(call), new SequenceCounter(call.int8(1), called));
         return call.int8(1);
     }
@@ -106,7 +108,8 @@ final class SessionFunctions {
         context(call).transaction().verifyCatalog();
         if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
                 instanceof SequenceDefinition sequence) {
-            context(call).access().requireWrite(sequence);
+            if (!SchemaDefinition.isTemporary(sequence.oid()))
+                context(call).access().requireWrite(sequence);
             return sequence;
         }
         throw SqlErrors.of(

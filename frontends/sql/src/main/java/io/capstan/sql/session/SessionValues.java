@@ -13,6 +13,7 @@ import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
@@ -127,6 +128,8 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
         List<String> path = new ArrayList<>(context.namesForFunction().existingSearchPath());
         if (!path.contains(CatalogNamespace.SYSTEM_SCHEMA))
             path.addFirst(CatalogNamespace.SYSTEM_SCHEMA);
+        if (context.names().searchesTemporaryFirst())
+            path.addFirst(SchemaDefinition.TEMPORARY.name());
         return path;
     }
 
@@ -165,6 +168,11 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public List<StoredSetting> storedSettingsAtHand() {
         return new StoredSettingCommands(context).atHand();
+    }
+
+    @Override
+    public long temporaryBytes(int storageId) {
+        return context.database().temporary().bytesOf(storageId);
     }
 
     @Override

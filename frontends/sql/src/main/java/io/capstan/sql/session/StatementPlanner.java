@@ -28,6 +28,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
         return switch (statement) {
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
             case Command.CopyTableTo _ -> true;
+            case Command.Discard discard -> discard.target() == Command.DiscardTarget.TEMP;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
             case Command.ChangeRoles _, Command.StoreSetting _, Command.Check _ -> true;
@@ -143,6 +144,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
             context.state().requireNoBlock(DdlStatements.command(ddl));
         String tag = DdlStatements.run(ddl, context, context.access(), context.settings()::notice);
         context.state().cursors().requireRowsInPlace(context.transaction().catalog(), tag);
+        if (ddl instanceof Ddl.CreateSchema schema) new SchemaElements(session, schema).run();
         return StatementResult.of(tag);
     }
 
@@ -179,10 +181,14 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
                 context.state().advisoryLocks().unlockAll(AdvisoryLocks.Scope.SESSION);
                 context.sequences().forget();
                 session.preparedStatements().clear();
+                context.database().temporary().discard();
+                if (context.state().started() == null)
+                    context.database().temporary().commit(context.database().cachedCatalog());
             }
             case SEQUENCES -> context.sequences().forget();
-            // Planning again would give the same plans, and there are no temporary tables.
-            case PLANS, TEMP -> {}
+            case TEMP -> context.database().temporary().discard();
+            // Planning again would give the same plans.
+            case PLANS -> {}
         }
     }
 }

@@ -113,7 +113,9 @@ final class TransactionCommands {
     private List<Integer> constraintsNamed(QualifiedName name, boolean deferred) {
         SqlCatalog catalog = session.context().names().catalog();
         List<String> schemas =
-                name.schema() == null ? settings.parsed().searchPath() : List.of(name.schema());
+                name.schema() == null
+                        ? session.context().names().relationSearchPath()
+                        : List.of(name.schema());
         List<Integer> oids = new ArrayList<>();
         for (TableDefinition table : catalog.tables()) {
             Integer oid = table.constraintOids().get(name.name());
@@ -124,6 +126,10 @@ final class TransactionCommands {
                             .anyMatch(key ->
                                     key.oid() == oid
                                             && key.timing() != ForeignKey.Timing.NOT_DEFERRABLE);
+            deferrable |=
+                    table.indexes().stream()
+                            .anyMatch(
+                                    index -> index.constraintOid() == oid && index.isDeferrable());
             if (deferred && !deferrable)
                 throw SqlErrors.of(
                         SqlState.WRONG_OBJECT_TYPE,

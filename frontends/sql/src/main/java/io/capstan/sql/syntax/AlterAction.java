@@ -26,14 +26,45 @@ public sealed interface AlterAction {
     /// ADD GENERATED ... AS IDENTITY.
     record AddIdentity(String column, ColumnDefinition.Identity identity) implements AlterAction {}
 
-    /// RESTART of an identity column.
-    record RestartIdentity(String column, SequenceOption restart) implements AlterAction {}
-
-    /// SET GENERATED ALWAYS, or BY DEFAULT.
-    record SetGenerated(String column, boolean always) implements AlterAction {}
-
     /// DROP IDENTITY.
     record DropIdentity(String column, boolean ifExists) implements AlterAction {}
+
+    /// `SET option` of an identity column's sequence.
+    record SetIdentityOptions(String column, @Nullable Boolean always, List<SequenceOption> options)
+            implements AlterAction {}
+
+    /// DROP EXPRESSION.
+    record DropExpression(String column, boolean ifExists) implements AlterAction {}
+
+    /// ALTER CONSTRAINT.
+    record AlterConstraint(String name, boolean deferrable, boolean initiallyDeferred)
+            implements AlterAction {}
+
+    /// ATTACH PARTITION; without a bound, that of ALTER INDEX.
+    record Attach(QualifiedName partition, TableClauses.@Nullable Bound bound)
+            implements AlterAction {}
+
+    /// DETACH PARTITION.
+    record Detach(QualifiedName partition, boolean concurrently) implements AlterAction {}
+
+    /// INHERIT or NO INHERIT.
+    record Inherit(QualifiedName parent, boolean inherits) implements AlterAction {}
+
+    /// SET LOGGED or SET UNLOGGED.
+    record SetLogged(boolean logged) implements AlterAction {}
+
+    /// CLUSTER ON; null for SET WITHOUT CLUSTER.
+    record ClusterOn(@Nullable String index) implements AlterAction {}
+
+    /// REPLICA IDENTITY, with the letter of `pg_class.relreplident`.
+    record ReplicaIdentity(char kind, @Nullable String index) implements AlterAction {}
+
+    /// SET STATISTICS, STORAGE or COMPRESSION of a column.
+    record TuneColumn(String column, String setting, String value) implements AlterAction {}
+
+    /// `SET (options)` or `RESET (options)` of a column.
+    record ColumnOptions(String column, List<Option> options, boolean reset)
+            implements AlterAction {}
 
     /// ADD CONSTRAINT.
     record AddConstraint(TableConstraint constraint, boolean notValid) implements AlterAction {}
@@ -56,7 +87,6 @@ public sealed interface AlterAction {
     /// ENABLE TRIGGER or DISABLE TRIGGER; null for ALL.
     record SwitchTriggers(@Nullable String name, boolean enabled) implements AlterAction {}
 
-    /// An action that only tunes PostgreSQL, or asks for what holds anyway. The column or index
-    /// that it names must exist.
-    record WithoutEffect(@Nullable String column, @Nullable String index) implements AlterAction {}
+    /// An action that asks for what holds anyway.
+    record WithoutEffect() implements AlterAction {}
 }

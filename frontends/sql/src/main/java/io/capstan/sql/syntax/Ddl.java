@@ -12,7 +12,8 @@ public sealed interface Ddl extends Statement {
             Persistence persistence,
             List<ColumnDefinition> columns,
             List<TableConstraint> constraints,
-            List<Option> options)
+            List<Option> options,
+            TableClauses clauses)
             implements Ddl {}
 
     /// `CREATE TABLE name (columns) AS query [WITH NO DATA]`.
@@ -23,7 +24,8 @@ public sealed interface Ddl extends Statement {
             List<String> columns,
             List<Option> options,
             Query query,
-            boolean withData)
+            boolean withData,
+            TableClauses.@Nullable OnCommit onCommit)
             implements Ddl {}
 
     /// CREATE INDEX. Without USING the method is `btree`.
@@ -51,11 +53,16 @@ public sealed interface Ddl extends Statement {
             implements Ddl {}
 
     /// CREATE SEQUENCE.
-    record CreateSequence(QualifiedName name, boolean ifNotExists, List<SequenceOption> options)
+    record CreateSequence(
+            QualifiedName name,
+            boolean ifNotExists,
+            Persistence persistence,
+            List<SequenceOption> options)
             implements Ddl {}
 
-    /// CREATE SCHEMA.
-    record CreateSchema(String name, boolean ifNotExists) implements Ddl {}
+    /// CREATE SCHEMA, with the statements that fill it.
+    record CreateSchema(String name, boolean ifNotExists, List<Statement> elements)
+            implements Ddl {}
 
     /// CREATE DATABASE.
     record CreateDatabase(String name, List<Option> options) implements Ddl {}

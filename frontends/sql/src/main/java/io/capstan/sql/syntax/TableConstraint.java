@@ -3,7 +3,7 @@ package io.capstan.sql.syntax;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A constraint as written. Only a foreign key can be deferred.
+/// A constraint as written.
 public sealed interface TableConstraint {
     @Nullable String name();
 
@@ -11,7 +11,11 @@ public sealed interface TableConstraint {
 
     /// PRIMARY KEY.
     record PrimaryKey(
-            @Nullable String name, List<String> columns, List<Option> options, int position)
+            @Nullable String name,
+            List<String> columns,
+            List<Option> options,
+            KeyClauses clauses,
+            int position)
             implements TableConstraint {}
 
     /// UNIQUE.
@@ -20,11 +24,24 @@ public sealed interface TableConstraint {
             List<String> columns,
             boolean nullsNotDistinct,
             List<Option> options,
+            KeyClauses clauses,
             int position)
             implements TableConstraint {}
 
     /// CHECK.
-    record Check(@Nullable String name, SourceExpr condition, int position)
+    record Check(@Nullable String name, SourceExpr condition, boolean noInherit, int position)
+            implements TableConstraint {}
+
+    /// `EXCLUDE USING method (element WITH operator, ...) WHERE condition`.
+    record Exclude(
+            @Nullable String name,
+            String method,
+            List<IndexElement> elements,
+            List<String> operators,
+            List<Option> options,
+            @Nullable SourceExpr where,
+            KeyClauses clauses,
+            int position)
             implements TableConstraint {}
 
     /// FOREIGN KEY or REFERENCES. Without referenced columns it refers to the primary key.
@@ -36,6 +53,7 @@ public sealed interface TableConstraint {
             boolean matchFull,
             Action onUpdate,
             Action onDelete,
+            List<String> setOnDelete,
             boolean deferrable,
             boolean initiallyDeferred,
             int position)

@@ -148,7 +148,9 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
 
     private List<String> searchPath() {
         List<String> path = new ArrayList<>(session.searchPath());
-        path.addFirst(PG_CATALOG.name());
+        path.add(
+                !path.isEmpty() && SchemaDefinition.namesTemporary(path.getFirst()) ? 1 : 0,
+                PG_CATALOG.name());
         return path;
     }
 

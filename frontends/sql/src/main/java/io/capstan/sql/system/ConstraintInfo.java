@@ -3,6 +3,7 @@ package io.capstan.sql.system;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.SchemaDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,10 @@ record ConstraintInfo(
 
     String keyword() {
         return switch (rule) {
-            case Key(IndexDefinition index) -> index.isPrimary() ? "PRIMARY KEY" : "UNIQUE";
+            case Key(IndexDefinition index) ->
+                    index.isExclusion()
+                            ? "EXCLUDE"
+                            : index.isDeclaredPrimary() ? "PRIMARY KEY" : "UNIQUE";
             case Check _ -> "CHECK";
             case Reference _ -> "FOREIGN KEY";
         };
@@ -89,12 +93,24 @@ record ConstraintInfo(
         return rule instanceof Check(String condition) ? condition : null;
     }
 
+    PartTraits traits() {
+        return table.definition()
+                .traits()
+                .of(rule instanceof Key(IndexDefinition index) ? index.oid() : oid);
+    }
+
     boolean deferrable() {
+        if (rule instanceof Key(IndexDefinition index)) {
+            return index.isDeferrable();
+        }
         return rule instanceof Reference(ForeignKey key)
                 && key.timing() != ForeignKey.Timing.NOT_DEFERRABLE;
     }
 
     boolean initiallyDeferred() {
+        if (rule instanceof Key) {
+            return traits().initiallyDeferred();
+        }
         return rule instanceof Reference(ForeignKey key)
                 && key.timing() == ForeignKey.Timing.INITIALLY_DEFERRED;
     }

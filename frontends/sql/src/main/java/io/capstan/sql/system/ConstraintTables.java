@@ -14,6 +14,7 @@ import static io.capstan.sql.type.SqlType.PG_NODE_TREE;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.system.RelationInfo.Index;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -36,20 +37,33 @@ final class ConstraintTables {
         return inPgCatalog("pg_index", 2610, CatalogObjects::indexes)
                 .column("indexrelid", OID, Index::oid)
                 .column("indrelid", OID, row -> row.table().oid())
-                .column("indnatts", INT2, row -> row.definition().parts().size())
+                .column("indnatts", INT2, row -> row.allParts().size())
                 .column("indnkeyatts", INT2, row -> row.definition().parts().size())
-                .column("indisunique", BOOL, row -> row.definition().isUnique())
+                .column("indisunique", BOOL, row -> row.definition().isDeclaredUnique())
                 .column("indnullsnotdistinct", BOOL, row -> !row.definition().nullsDistinct())
-                .column("indisprimary", BOOL, row -> row.definition().isPrimary())
-                .flags(false, "indisexclusion")
-                .flags(true, "indimmediate")
-                .flags(false, "indisclustered")
+                .column("indisprimary", BOOL, row -> row.definition().isDeclaredPrimary())
+                .column("indisexclusion", BOOL, row -> row.definition().isExclusion())
+                .column("indimmediate", BOOL, row -> !row.definition().isDeferrable())
+                .lookup(
+                        "indisclustered",
+                        BOOL,
+                        (objects, row) ->
+                                TableTuning.isClusteredOn(
+                                        objects.catalog(), row.table().oid(), row.oid()))
                 .column("indisvalid", BOOL, row -> row.definition().isValid())
                 .flags(false, "indcheckxmin")
                 .column("indisready", BOOL, row -> row.definition().isMaintained())
                 .column("indislive", BOOL, row -> row.definition().isMaintained())
-                .flags(false, "indisreplident")
-                .column("indkey", INT2VECTOR, row -> row.definition().columns())
+                .lookup(
+                        "indisreplident",
+                        BOOL,
+                        (objects, row) ->
+                                TableTuning.isReplicaIdentity(
+                                        objects.catalog(), row.table().oid(), row.oid()))
+                .column(
+                        "indkey",
+                        INT2VECTOR,
+                        row -> row.allParts().stream().map(IndexDefinition.Part::column).toList())
                 .lookup(
                         "indcollation",
                         OIDVECTOR,
@@ -86,7 +100,10 @@ final class ConstraintTables {
                 .column("confmatchtype", CHAR, row -> code(row, key -> key.matchFull() ? 'f' : 's'))
                 .flags(true, "conislocal")
                 .constant("coninhcount", INT4, 0)
-                .column("connoinherit", BOOL, row -> row.condition() == null)
+                .column(
+                        "connoinherit",
+                        BOOL,
+                        row -> row.condition() == null || row.traits().noInherit())
                 .column(
                         "conkey",
                         INT2.array(),
@@ -96,7 +113,14 @@ final class ConstraintTables {
                         INT2.array(),
                         row -> row.foreignKey().map(ForeignKey::parentColumns).orElse(null))
                 .nulls(OID.array(), "conpfeqop", "conppeqop", "conffeqop")
-                .nulls(INT2.array(), "confdelsetcols")
+                .column(
+                        "confdelsetcols",
+                        INT2.array(),
+                        row ->
+                                row.foreignKey()
+                                        .map(_ -> row.traits().columns())
+                                        .filter(columns -> !columns.isEmpty())
+                                        .orElse(null))
                 .nulls(OID.array(), "conexclop")
                 .column("conbin", PG_NODE_TREE, ConstraintInfo::condition)
                 .build();
@@ -104,7 +128,11 @@ final class ConstraintTables {
 
     private static List<Integer> ofKeyTypes(
             CatalogObjects objects, Index index, Function<SqlType, Integer> property) {
-        return PgAttributeRow.of(objects, index).map(PgAttributeRow::type).map(property).toList();
+        return PgAttributeRow.of(objects, index)
+                .limit(index.definition().parts().size())
+                .map(PgAttributeRow::type)
+                .map(property)
+                .toList();
     }
 
     private static List<Integer> orderFlags(Index index) {

@@ -6,6 +6,7 @@ import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.syntax.Expr;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,9 +26,10 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
                 definition.parts().stream()
                         .map(part -> key(index, part) + order(part))
                         .collect(Collectors.joining(", "));
-        return (definition.isUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
+        return (definition.isDeclaredUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
                 + Identifiers.quote(index.name())
                 + (" ON " + table + " USING btree (" + keys + ")")
+                + optionalColumns(" INCLUDE ", index.table(), index.traits())
                 + nulls(definition)
                 + options(index)
                 + (definition.predicate() == null
@@ -52,7 +54,7 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
 
     /// One part of the key, counted from 1; empty if there is no such part.
     String indexKey(RelationInfo.Index index, int number) {
-        List<IndexDefinition.Part> parts = index.definition().parts();
+        List<IndexDefinition.Part> parts = index.allParts();
         return number < 1 || number > parts.size() ? "" : key(index, parts.get(number - 1));
     }
 
@@ -60,11 +62,21 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
         String body =
                 switch (constraint.rule()) {
                     case ConstraintInfo.Key(IndexDefinition index) ->
-                            nulls(index) + " " + columns(constraint.table(), index.columns());
+                            nulls(index)
+                                    + " "
+                                    + columns(constraint.table(), index.columns())
+                                    + optionalColumns(
+                                            " INCLUDE ", constraint.table(), constraint.traits());
                     case ConstraintInfo.Check(String condition) ->
-                            " (" + expression(condition) + ")";
+                            " ("
+                                    + expression(condition)
+                                    + ")"
+                                    + (constraint.traits().noInherit() ? " NO INHERIT" : "");
                     case ConstraintInfo.Reference(ForeignKey key) ->
-                            " " + columns(constraint.table(), key.columns()) + references(key);
+                            " "
+                                    + columns(constraint.table(), key.columns())
+                                    + references(key)
+                                    + optionalColumns(" ", constraint.table(), constraint.traits());
                 };
         return constraint.keyword()
                 + body
@@ -112,6 +124,11 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
             return part.nullsFirst() ? " DESC" : " DESC NULLS LAST";
         }
         return part.nullsFirst() ? " NULLS FIRST" : "";
+    }
+
+    private static String optionalColumns(
+            String prefix, RelationInfo.Table table, PartTraits traits) {
+        return traits.columns().isEmpty() ? "" : prefix + columns(table, traits.columns());
     }
 
     private static String nulls(IndexDefinition index) {

@@ -11,10 +11,12 @@ import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,7 +51,7 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
                     case RelationInfo.View view -> view.definition().columns();
                     case RelationInfo.Sequence _ -> OF_SEQUENCE;
                     case RelationInfo.Index index ->
-                            IntStream.rangeClosed(1, index.definition().parts().size())
+                            IntStream.rangeClosed(1, index.allParts().size())
                                     .mapToObj(number -> indexColumn(objects, index, number))
                                     .toList();
                 };
@@ -66,6 +68,19 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
 
     SqlType type() {
         return definition.type();
+    }
+
+    Map<String, String> tuning(CatalogObjects objects) {
+        return TableTuning.ofColumn(objects.catalog(), relation.oid(), number());
+    }
+
+    @Nullable List<String> options(CatalogObjects objects) {
+        List<String> options =
+                tuning(objects).entrySet().stream()
+                        .map(Object::toString)
+                        .filter(option -> option.startsWith("n_distinct"))
+                        .toList();
+        return options.isEmpty() ? null : options;
     }
 
     boolean isGenerated() {
@@ -90,7 +105,7 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
     private static TableColumn indexColumn(
             CatalogObjects objects, RelationInfo.Index index, int number) {
         TableDefinition table = index.table().definition();
-        IndexDefinition.Part part = index.definition().parts().get(number - 1);
+        IndexDefinition.Part part = index.allParts().get(number - 1);
         if (part.expression() == null) {
             TableColumn column = table.column(part.column());
             return TableColumn.of(number, column.name(), column.type());

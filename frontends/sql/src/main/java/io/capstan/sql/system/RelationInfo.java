@@ -1,6 +1,7 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -82,6 +83,18 @@ sealed interface RelationInfo extends SchemaObject {
 
     /// An index.
     record Index(Table table, IndexDefinition definition) implements RelationInfo {
+        PartTraits traits() {
+            return table.definition().traits().of(oid());
+        }
+
+        /// Those of the key, then the columns of INCLUDE.
+        List<IndexDefinition.Part> allParts() {
+            return Stream.concat(
+                            definition.parts().stream(),
+                            traits().columns().stream().map(IndexDefinition.Part::ascending))
+                    .toList();
+        }
+
         @Override
         public SchemaDefinition schema() {
             return table.schema();

@@ -18,6 +18,7 @@ import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.system.RelationInfo.Sequence;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,15 @@ final class RelationTables {
                 .constant("reltoastrelid", OID, 0)
                 .column("relhasindex", BOOL, RelationTables::hasIndex)
                 .flags(false, "relisshared")
-                .constant("relpersistence", CHAR, 'p')
+                .lookup(
+                        "relpersistence",
+                        CHAR,
+                        (objects, row) ->
+                                TableTuning.persistence(
+                                        objects.catalog(),
+                                        row instanceof RelationInfo.Index index
+                                                ? index.table().oid()
+                                                : row.oid()))
                 .column("relkind", CHAR, row -> row.kind().code)
                 .lookup("relnatts", INT2, (objects, row) -> PgAttributeRow.of(objects, row).count())
                 .column("relchecks", INT2, RelationTables::checkCount)
@@ -78,7 +87,13 @@ final class RelationTables {
                 .lookup("relhastriggers", BOOL, RelationTables::hasTriggers)
                 .flags(false, "relhassubclass", "relrowsecurity", "relforcerowsecurity")
                 .flags(true, "relispopulated")
-                .column("relreplident", CHAR, row -> row instanceof RelationInfo.Table ? 'd' : 'n')
+                .lookup(
+                        "relreplident",
+                        CHAR,
+                        (objects, row) ->
+                                row instanceof RelationInfo.Table
+                                        ? TableTuning.replicaIdentity(objects.catalog(), row.oid())
+                                        : 'n')
                 .flags(false, "relispartition")
                 .constant("relrewrite", OID, 0)
                 .constant("relfrozenxid", XID, 0)
@@ -94,7 +109,12 @@ final class RelationTables {
                 .column("attrelid", OID, row -> row.relation().oid())
                 .column("attname", NAME, PgAttributeRow::name)
                 .column("atttypid", OID, row -> row.type().oid())
-                .constant("attstattarget", INT4, -1)
+                .lookup(
+                        "attstattarget",
+                        INT4,
+                        (objects, row) ->
+                                Integer.valueOf(
+                                        row.tuning(objects).getOrDefault("statistics", "-1")))
                 .column("attlen", INT2, row -> row.type().length())
                 .column("attnum", INT2, PgAttributeRow::number)
                 .column("attndims", INT4, row -> row.type().isArray() ? 1 : 0)
@@ -102,8 +122,18 @@ final class RelationTables {
                 .column("atttypmod", INT4, row -> row.type().typmod())
                 .column("attbyval", BOOL, row -> TypeProperties.passedByValue(row.type()))
                 .column("attalign", CHAR, row -> TypeProperties.alignment(row.type()))
-                .column("attstorage", CHAR, row -> TypeProperties.storage(row.type()))
-                .constant("attcompression", CHAR, "")
+                .lookup(
+                        "attstorage",
+                        CHAR,
+                        (objects, row) ->
+                                row.tuning(objects)
+                                        .getOrDefault(
+                                                "storage",
+                                                String.valueOf(TypeProperties.storage(row.type()))))
+                .lookup(
+                        "attcompression",
+                        CHAR,
+                        (objects, row) -> row.tuning(objects).getOrDefault("compression", ""))
                 .column("attnotnull", BOOL, row -> row.definition().notNull())
                 .column("atthasdef", BOOL, row -> row.expression() != null)
                 .column("atthasmissing", BOOL, row -> row.definition().missingValue() != null)
@@ -114,7 +144,8 @@ final class RelationTables {
                 .constant("attinhcount", INT4, 0)
                 .column("attcollation", OID, row -> TypeProperties.collation(row.type()))
                 .nulls(ACLITEM.array(), "attacl")
-                .nulls(TEXT.array(), "attoptions", "attfdwoptions")
+                .lookup("attoptions", TEXT.array(), (objects, row) -> row.options(objects))
+                .nulls(TEXT.array(), "attfdwoptions")
                 .build();
     }
 

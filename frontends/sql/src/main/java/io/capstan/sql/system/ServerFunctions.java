@@ -4,6 +4,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.parser.Keyword;
 import io.capstan.sql.parser.Keywords;
+import io.capstan.sql.schema.SchemaDefinition;
 import java.util.List;
 
 /// The catalog functions about the server rather than the schema: keywords, encoding, sizes.
@@ -30,7 +31,13 @@ final class ServerFunctions {
         registry.scalar("getdatabaseencoding() name", _ -> "UTF8");
         registry.scalar("pg_tablespace_location(oid) text", _ -> "");
         registry.scalar("pg_is_in_recovery() bool", _ -> false);
-        registry.scalar("pg_my_temp_schema() oid", _ -> 0L);
+        registry.scalar(
+                "pg_my_temp_schema() oid",
+                a ->
+                        CatalogObjects.of(a.context())
+                                .schema(SchemaDefinition.TEMPORARY.name())
+                                .map(schema -> (long) schema.oid())
+                                .orElse(0L));
         registry.scalar("pg_is_other_temp_schema(oid) bool", _ -> false);
         registry.scalar("pg_size_pretty(int8) text", a -> prettySize(a.int8(0)));
     }

@@ -60,6 +60,8 @@ final class SizeFunctions {
 
     private static @Nullable Long ofStorage(
             Arguments a, TableDefinition table, List<Integer> storageIds) {
+        if (table.storage().isTemporary())
+            return storageIds.stream().mapToLong(session(a)::temporaryBytes).sum();
         List<KeyRange> ranges =
                 storageIds.stream().filter(id -> id != 0).map(SizeFunctions::range).toList();
         return ranges.isEmpty() || !sharesKeyspace(table)

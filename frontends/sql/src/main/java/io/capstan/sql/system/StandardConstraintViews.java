@@ -100,7 +100,7 @@ final class StandardConstraintViews {
         if (!(constraint.rule() instanceof ConstraintInfo.Key(IndexDefinition index))) {
             return null;
         }
-        return index.isPrimary() ? null : index.nullsDistinct();
+        return index.isDeclaredPrimary() ? null : index.nullsDistinct();
     }
 
     private static Stream<Reference> references(CatalogObjects objects) {

@@ -40,7 +40,12 @@ final class StandardRelationViews {
                 .column(
                         "table_type",
                         VARCHAR,
-                        row -> row.kind() == RelationInfo.Kind.VIEW ? "VIEW" : "BASE TABLE")
+                        row ->
+                                row.kind() == RelationInfo.Kind.VIEW
+                                        ? "VIEW"
+                                        : SchemaDefinition.isTemporary(row.oid())
+                                                ? "LOCAL TEMPORARY"
+                                                : "BASE TABLE")
                 .nulls(NAME, "self_referencing_column_name")
                 .nulls(VARCHAR, "reference_generation")
                 .nulls(NAME, "user_defined_type_catalog", "user_defined_type_schema")

@@ -38,6 +38,11 @@ public interface SystemSession extends TypeContext {
     /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.
     List<String> searchPath();
 
+    /// What the rows or index entries of a temporary table take.
+    default long temporaryBytes(int storageId) {
+        return 0;
+    }
+
     String user();
 
     ClusterActivity clusterActivity();

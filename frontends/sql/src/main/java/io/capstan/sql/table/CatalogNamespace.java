@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves names in one catalog with one search path. A plan is valid for as long as its session
@@ -96,9 +97,31 @@ public final class CatalogNamespace implements Namespace {
     /// The schemas of the search path that exist.
     public List<String> existingSearchPath() {
         return searchPath.stream()
-                .filter(name -> isSystemSchema(name) || catalog.schema(name).isPresent())
+                .map(name ->
+                        SchemaDefinition.namesTemporary(name)
+                                ? SchemaDefinition.TEMPORARY.name()
+                                : name)
+                .filter(name ->
+                        isSystemSchema(name)
+                                || catalog.schema(name).isPresent()
+                                || SchemaDefinition.namesTemporary(name))
                 .distinct()
                 .toList();
+    }
+
+    /// Whether the session's temporary schema comes before all others, as it does for relations and
+    /// types unless the search path gives it a place.
+    public boolean searchesTemporaryFirst() {
+        return catalog.entry(SchemaDefinition.TEMPORARY.oid()).isPresent()
+                && searchPath.stream().noneMatch(SchemaDefinition::namesTemporary);
+    }
+
+    /// The schemas in which an unqualified relation or type is looked for, without `pg_catalog`.
+    public List<String> relationSearchPath() {
+        return searchesTemporaryFirst()
+                ? Stream.concat(Stream.of(SchemaDefinition.TEMPORARY.name()), searchPath.stream())
+                        .toList()
+                : searchPath;
     }
 
     @Override
@@ -133,7 +156,11 @@ public final class CatalogNamespace implements Namespace {
     private Optional<Relation> lookUp(@Nullable String schema, String name) {
         if (isSystemSchema(schema)) return builtIns.relation(schema, name);
         if (schema != null) return definition(schema, name).map(this::relation);
-        Optional<Relation> found = builtIns.relation(SYSTEM_SCHEMA, name);
+        Optional<Relation> found =
+                searchesTemporaryFirst()
+                        ? relation(SchemaDefinition.TEMPORARY_ALIAS, name)
+                        : Optional.empty();
+        if (found.isEmpty()) found = builtIns.relation(SYSTEM_SCHEMA, name);
         for (int i = 0; found.isEmpty() && i < searchPath.size(); i++)
             found = relation(searchPath.get(i), name);
         return found;
@@ -161,7 +188,8 @@ public final class CatalogNamespace implements Namespace {
     }
 
     public Optional<SqlCatalog.TableIndex> findIndex(QualifiedName name) {
-        List<String> schemas = name.schema() == null ? searchPath : List.of(name.schema());
+        List<String> schemas =
+                name.schema() == null ? relationSearchPath() : List.of(name.schema());
         return schemas.stream()
                 .flatMap(schema -> catalog.schema(schema).stream())
                 .flatMap(schema -> catalog.index(schema.oid(), name.name()).stream())

@@ -211,6 +211,7 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
         Keyspace keyspace = definition.storage().keyspace();
         return format instanceof ColumnRowFormat
                 && keyspace.transactional()
+                && !definition.storage().isTemporary()
                 && !KeyspaceNames.isDirectory(keyspace.name());
     }
 

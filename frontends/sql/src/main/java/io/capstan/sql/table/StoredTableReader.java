@@ -174,6 +174,7 @@ record StoredTableReader(
 
     @Override
     public TableReader counting(Traffic traffic, StatementContext context) {
+        if (table.definition().storage().isTemporary()) return this;
         Keyspace keyspace = table.definition().storage().keyspace();
         List<KvShards.Shard> shards = ((TableContext) context).shardsOf(keyspace);
         return new StoredTableReader(

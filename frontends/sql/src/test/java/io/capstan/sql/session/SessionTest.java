@@ -134,7 +134,7 @@ class SessionTest {
     @ValueSource(
             strings = {
                 "set datestyle = 'German'",
-                "create temp table u ()",
+                "create temp table u () with (replicas = 5)",
                 "create index on t using gin (n)",
                 "alter table t set (replicas = 5), add m int",
                 "create view v as table t; delete from v",

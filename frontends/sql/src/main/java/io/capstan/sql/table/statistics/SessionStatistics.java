@@ -25,6 +25,8 @@ public final class SessionStatistics {
     private final Map<Integer, Changes> uncommitted = new LinkedHashMap<>();
     private final Map<Integer, Analysis> unpublished = new LinkedHashMap<>();
 
+    private final Map<Integer, TableStatistics> ofTemporary = new LinkedHashMap<>();
+
     public SessionStatistics(Database database, StatisticsCache cache) {
         this.database = database;
         this.cache = cache;
@@ -32,12 +34,14 @@ public final class SessionStatistics {
 
     /// Counts rows that a statement inserts, updates or deletes. `added` is inserted less deleted.
     public void rowsChanged(TableDefinition table, long changed, long added) {
-        if (!table.storage().isKeyValueTable())
+        if (!table.storage().isKeyValueTable() && !table.storage().isTemporary())
             uncommitted.merge(table.oid(), new Changes(changed, added), Changes::plus);
     }
 
     /// For the planner. It may cost a round trip.
     public TableStatistics of(TableDefinition table) {
+        if (table.storage().isTemporary())
+            return ofTemporary.getOrDefault(table.oid(), TableStatistics.UNKNOWN);
         if (table.storage().isKeyValueTable()) return TableStatistics.UNKNOWN;
         long ownRows = uncommitted.getOrDefault(table.oid(), Changes.NONE).addedRows();
         Analysis own = unpublished.get(table.oid());
@@ -49,6 +53,7 @@ public final class SessionStatistics {
     /// ANALYZE. It reads outside the transaction, whose commit then has nothing to verify, unless
     /// only the transaction sees the rows. Returns the numbers of rows as a text for the user.
     public String analyze(TableDefinition table, SqlTransaction transaction) {
+        if (table.storage().isTemporary()) return analyzeTemporary(table, transaction);
         CachedStatistics cached = cached(table.oid());
         boolean hasOwnRows =
                 uncommitted.containsKey(table.oid())
@@ -66,6 +71,14 @@ public final class SessionStatistics {
             analysis.publish(false, database, cached);
         }
         return analysis.statistics().rows() + " rows, " + analysis.sampledRows() + " in sample";
+    }
+
+    private String analyzeTemporary(TableDefinition table, SqlTransaction transaction) {
+        ofTemporary.keySet().removeIf(oid -> transaction.catalog().entry(oid).isEmpty());
+        TableStatistics found =
+                Analysis.of(table, transaction.rows(table), Changes.NONE, database).statistics();
+        ofTemporary.put(table.oid(), found);
+        return found.rows() + " rows";
     }
 
     /// The stored summaries by oid, with what only this node and this transaction know.

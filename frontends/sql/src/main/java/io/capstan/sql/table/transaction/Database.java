@@ -44,6 +44,7 @@ public final class Database {
     private final WaitLimit waitLimit;
     private final LongSupplier unixMicros;
     private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
+    private final TemporaryObjects temporary = new TemporaryObjects();
     private long publishedVersion = -1;
     private int nextId;
     private int reservedUntil;
@@ -80,6 +81,10 @@ public final class Database {
         return keyspace;
     }
 
+    public TemporaryObjects temporary() {
+        return temporary;
+    }
+
     /// The newest catalog known without a read. It may be out of date.
     public SqlCatalog cachedCatalog() {
         return cache.get(name);
@@ -88,6 +93,7 @@ public final class Database {
     /// A number for an oid, storage id or counter. It is never given out again, even after a
     /// rollback, because rows may already have been written under it.
     public int newId() {
+        if (temporary.areBeingEdited()) return temporary.newId();
         if (nextId == reservedUntil) {
             nextId = computeSeparately(this::reserveIds);
             reservedUntil = nextId + IDS_PER_RESERVATION;

@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
@@ -62,6 +63,7 @@ public final class SchemaChange {
     /// `partitions`: the type of the first value of its keys, if that names their partition.
     public int newStorageId(Keyspace keyspace, Optional<PartitionFormat> partitions) {
         int id = database.newId();
+        if (keyspace.equals(TableStorage.temporary(id).keyspace())) return id;
         while (KeyspaceNames.isDirectory(keyspace.name())
                 && !PartitionedKeys.formatOf(keyspace.name(), id).equals(partitions))
             id = database.newId();

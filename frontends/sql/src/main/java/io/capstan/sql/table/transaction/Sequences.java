@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.store.KvTransaction;
 import java.util.LinkedHashMap;
@@ -88,11 +89,15 @@ public final class Sequences {
                     options.max());
         }
         reserved.remove(sequence.oid());
-        database.runSeparately(separate -> write(separate, sequence, counter));
+        if (SchemaDefinition.isTemporary(sequence.oid()))
+            database.temporary().setCounter(sequence, counter);
+        else database.runSeparately(separate -> write(separate, sequence, counter));
         if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
     }
 
     public SequenceCounter read(SequenceDefinition sequence) {
+        if (SchemaDefinition.isTemporary(sequence.oid()))
+            return database.temporary().counter(sequence);
         return database.computeSeparately(separate ->
                 SequenceCounter.decode(sequence, separate.get(database.keyspace(), key(sequence))));
     }
@@ -105,7 +110,10 @@ public final class Sequences {
         List<@Nullable Bytes> stored =
                 database.computeSeparately(separate -> separate.getAll(database.keyspace(), keys));
         for (int i = 0; i < keys.size(); i++) {
-            SequenceCounter counter = SequenceCounter.decode(sequences.get(i), stored.get(i));
+            SequenceCounter counter =
+                    SchemaDefinition.isTemporary(sequences.get(i).oid())
+                            ? read(sequences.get(i))
+                            : SequenceCounter.decode(sequences.get(i), stored.get(i));
             if (counter.called()) values.put(sequences.get(i).oid(), counter.lastValue());
         }
         return values;
@@ -137,6 +145,11 @@ public final class Sequences {
     }
 
     private Block reserve(SequenceDefinition sequence, long wanted) {
+        if (SchemaDefinition.isTemporary(sequence.oid())) {
+            Block one = blockAfter(sequence, read(sequence), 1);
+            database.temporary().setCounter(sequence, new SequenceCounter(one.first(), true));
+            return one;
+        }
         Bytes before =
                 database.getAndUpdate(
                         key(sequence),

@@ -37,8 +37,10 @@ public final class SqlTransaction {
         private final int dependencies;
         private final boolean hadTableLocks;
         private final @Nullable SqlCatalog edited;
+        private final TemporaryObjects.Savepoint temporary;
 
         private Savepoint(SqlTransaction transaction) {
+            temporary = transaction.database.temporary().savepoint();
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
             edited = transaction.edited;
@@ -107,6 +109,10 @@ public final class SqlTransaction {
 
     /// The catalog, with the transaction's own changes.
     public SqlCatalog catalog() {
+        return database.temporary().over(permanentCatalog());
+    }
+
+    private SqlCatalog permanentCatalog() {
         return edited == null ? committed : edited;
     }
 
@@ -139,6 +145,7 @@ public final class SqlTransaction {
     /// gets the same [answers][StatementReads].
     public void rewind(Savepoint beforeStatement) {
         store.rollbackTo(beforeStatement.writes);
+        database.temporary().rollbackTo(beforeStatement.temporary);
         reads.rewind();
     }
 
@@ -180,6 +187,7 @@ public final class SqlTransaction {
     /// were used earlier. In a block that includes dropped and truncated tables, where a write
     /// would vanish.
     public void lockChangedTables() {
+        if (database.temporary().areBeingEdited()) return;
         SchemaChange change = Objects.requireNonNull(schemaChange);
         change.lockChanged(catalog());
         for (TableDefinition table : committed.tables()) {
@@ -194,6 +202,7 @@ public final class SqlTransaction {
     }
 
     public RowStore rows(TableDefinition table) {
+        if (table.storage().isTemporary()) return database.temporary().rows();
         useRows(table);
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
@@ -448,9 +457,19 @@ public final class SqlTransaction {
         return schemaChange;
     }
 
+    /// For a statement that changes only temporary objects, and so needs no lock.
+    public SchemaChange changeTemporaryObjects() {
+        verifyCatalog();
+        return new SchemaChange(database, store, committed, isolation, tableLocks);
+    }
+
     public void editCatalog(SqlCatalog changed) {
+        if (database.temporary().areBeingEdited()) {
+            var _ = database.temporary().takeFrom(changed, permanentCatalog());
+            return;
+        }
         Invariant.check(schemaChange != null, "the catalog is edited without its lock");
-        edited = changed;
+        edited = database.temporary().takeFrom(changed, null);
     }
 
     /// Sets a savepoint for the user.
@@ -462,6 +481,7 @@ public final class SqlTransaction {
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
         edited = savepoint.edited;
+        database.temporary().rollbackTo(savepoint.temporary);
         checks.keepFirstWritten(savepoint.dependencies);
     }
 
@@ -487,6 +507,7 @@ public final class SqlTransaction {
             lockForDependency(committed.table(row.tableOid()));
         if (schemaChange == null) {
             commitRows();
+            database.temporary().commit(committed);
             return;
         }
         SchemaChange change = lockCatalog();
@@ -497,9 +518,10 @@ public final class SqlTransaction {
                     .requireVersion(
                             row, Objects.requireNonNull(tableLocks.mode(row.tableOid())), store);
         tableLocks.fences().endWithCommit(store);
-        SqlCatalog published = change.publish(catalog());
+        SqlCatalog published = change.publish(permanentCatalog());
         store.commit();
         database.endSchemaChange(published);
+        database.temporary().commit(published);
     }
 
     private void commitRows() {
@@ -519,6 +541,7 @@ public final class SqlTransaction {
     }
 
     public void rollback() {
+        database.temporary().rollback();
         store.rollback();
     }
 }

@@ -39,7 +39,9 @@ record TableVersionRow(int tableOid, String keyspace, long version, boolean isIn
 
     /// Without transactions there is no commit to check, and key-value tables have no definition.
     static boolean existsFor(TableDefinition table) {
-        return table.storage().keyspace().transactional() && !table.storage().isKeyValueTable();
+        return table.storage().keyspace().transactional()
+                && !table.storage().isKeyValueTable()
+                && !table.storage().isTemporary();
     }
 
     /// Also true for the predecessor: the rows are the same, and the commit decides.

@@ -16,6 +16,11 @@ public interface WriteTarget {
 
     void write(Map<Bytes, @Nullable Bytes> values);
 
+    /// Whether the limits of a transaction's size apply.
+    default boolean limitsWrites() {
+        return true;
+    }
+
     /// Notes that the row with this key gets another one.
     default void recordMove(Bytes key) {}
 

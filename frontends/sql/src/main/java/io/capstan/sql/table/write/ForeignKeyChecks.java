@@ -34,6 +34,8 @@ final class ForeignKeyChecks {
             parentChanged(link, change.before(), change.after());
         for (TableLink link : table.enforcedParents())
             childChanged(link, change.before(), change.after());
+        for (TableLink link : table.deferrableKeys())
+            keyChanged(link, change.before(), change.after());
     }
 
     void run() {
@@ -78,6 +80,17 @@ final class ForeignKeyChecks {
         @Nullable Object[] key = link.keyOfChild(after);
         if (before != null && link.isSameKey(link.keyOfChild(before), key)) return;
         if (link.needsParent(key, context)) add(link, KeyCheck.Cause.CHILD_WRITTEN, key);
+    }
+
+    private void keyChanged(
+            TableLink link,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] after) {
+        if (after == null) return;
+        @Nullable Object[] key = link.keyOfChild(after);
+        if (before != null && link.isSameKey(link.keyOfChild(before), key)) return;
+        if (DeferrableKeys.mustBeUnique(link.deferrableIndex(), key))
+            add(link, KeyCheck.Cause.KEY_WRITTEN, key);
     }
 
     private void parentChanged(

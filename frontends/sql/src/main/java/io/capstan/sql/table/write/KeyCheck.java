@@ -24,6 +24,8 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
     enum Cause {
         CHILD_WRITTEN,
         PARENT_REMOVED,
+        /// A row has got this value of a [deferrable key][DeferrableKeys].
+        KEY_WRITTEN,
         /// Under RESTRICT, a new parent with the same key does not help.
         RESTRICTED_PARENT_REMOVED
     }
@@ -64,8 +66,12 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
     private static void verify(List<KeyCheck> checks, WriteContext context) {
         if (checks.isEmpty()) return;
         context.transaction().advanceSnapshot();
+        List<KeyCheck> ofKeys =
+                checks.stream().filter(check -> check.cause == Cause.KEY_WRITTEN).toList();
+        if (!ofKeys.isEmpty()) DeferrableKeys.verify(ofKeys, context);
         Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
         for (KeyCheck check : checks) {
+            if (check.cause == Cause.KEY_WRITTEN) continue;
             context.functions().checkInterrupt();
 
             if (check.cause != Cause.CHILD_WRITTEN && !check.hasChildren(context)) continue;

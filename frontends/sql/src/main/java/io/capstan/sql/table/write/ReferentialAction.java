@@ -63,8 +63,11 @@ record ReferentialAction(
     private RowChange change(@Nullable Object[] row, RowRules rules, TypeContext types) {
         if (action == ForeignKey.Action.CASCADE && newKey == null) return new RowChange(row, null);
         @Nullable Object[] changed = row.clone();
+        List<Integer> named =
+                newKey == null ? link.child().traits().of(link.key().oid()).columns() : List.of();
         for (int i = 0; i < oldKey.length; i++)
-            changed[link.child().position(link.key().columns().get(i))] = newValue(i, types);
+            if (named.isEmpty() || named.contains(link.key().columns().get(i)))
+                changed[link.child().position(link.key().columns().get(i))] = newValue(i, types);
         rules.complete(changed);
         return new RowChange(row, changed);
     }

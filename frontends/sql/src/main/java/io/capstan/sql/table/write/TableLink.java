@@ -49,6 +49,39 @@ final class TableLink {
                                         : index.oid() == key.parentIndexOid());
     }
 
+    /// A deferrable key, as a link of its table to itself: each row is the only child of its key.
+    /// So its checks wait, and follow SET CONSTRAINTS, in the same way as those of foreign keys.
+    TableLink(TableDefinition table, IndexDefinition index) {
+        ForeignKey.Timing timing =
+                table.traits().of(index.oid()).initiallyDeferred()
+                        ? ForeignKey.Timing.INITIALLY_DEFERRED
+                        : ForeignKey.Timing.INITIALLY_IMMEDIATE;
+        key =
+                new ForeignKey(
+                        index.constraintOid(),
+                        index.name(),
+                        index.columns(),
+                        table.oid(),
+                        index.oid(),
+                        index.columns(),
+                        ForeignKey.Action.NO_ACTION,
+                        ForeignKey.Action.NO_ACTION,
+                        false,
+                        timing,
+                        true);
+        child = table;
+        parent = table;
+        childIndex = KeyFormat.of(table, index);
+        parentIndex = childIndex;
+    }
+
+    IndexDefinition deferrableIndex() {
+        return child.allIndexes().stream()
+                .filter(index -> index.oid() == key.parentIndexOid())
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static KeyFormat find(TableDefinition table, Predicate<IndexDefinition> wanted) {
         return KeyFormat.of(
                 table, table.allIndexes().stream().filter(wanted).findFirst().orElseThrow());

@@ -35,6 +35,7 @@ public final class WritableTable {
     private final List<TableLink> parents;
     private final List<TableLink> enforcedParents;
     private final List<TableLink> enforcedChildren;
+    private final List<TableLink> deferrableKeys;
     private final BoundStatement expressions;
 
     public WritableTable(CatalogNamespace names, TableDefinition table) {
@@ -63,6 +64,11 @@ public final class WritableTable {
             throw error.withoutPosition();
         }
         expressions = binder.finish();
+        deferrableKeys =
+                table.allIndexes().stream()
+                        .filter(index -> index.isDeferrable() && !index.isExclusion())
+                        .map(index -> new TableLink(table, index))
+                        .toList();
         SqlCatalog catalog = names.catalog();
         parents =
                 table.foreignKeys().stream()
@@ -127,6 +133,10 @@ public final class WritableTable {
 
     List<BoundIndex> indexes() {
         return indexes;
+    }
+
+    List<TableLink> deferrableKeys() {
+        return deferrableKeys;
     }
 
     /// The table's own foreign keys.

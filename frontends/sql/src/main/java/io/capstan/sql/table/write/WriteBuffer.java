@@ -111,6 +111,7 @@ final class WriteBuffer {
         writtenBytes += bytes;
         if (written.size() <= KvTransaction.MAX_ROWS && writtenBytes <= KvTransaction.MAX_BYTES)
             return;
+        if (!target.limitsWrites()) return;
         throw SqlErrors.of(
                         SqlState.PROGRAM_LIMIT_EXCEEDED,
                         "a transaction can write at most %s rows and index entries, and %s MiB",
