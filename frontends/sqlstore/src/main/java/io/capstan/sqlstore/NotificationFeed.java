@@ -1,6 +1,5 @@
 package io.capstan.sqlstore;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Feed;
 import io.capstan.core.Bytes;
@@ -20,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /// Follows the notifications of one database for all its listeners on this node. It has no thread,

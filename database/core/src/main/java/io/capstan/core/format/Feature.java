@@ -99,7 +99,11 @@ public enum Feature {
     STAGED_WRITES(11),
 
     /// Locks that carry the versions which other rows must have.
-    LOCKS_WITH_CHECKS(11);
+    LOCKS_WITH_CHECKS(11),
+
+    /// SQL tables with partitions, parents, deferrable keys, included columns or columns of type
+    /// `tid`. An older node could not read their definitions.
+    TABLE_TRAITS(12);
 
     private final int since;
 

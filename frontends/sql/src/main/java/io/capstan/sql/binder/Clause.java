@@ -28,6 +28,8 @@ public enum Clause {
     INDEX_EXPRESSION("index expressions"),
     INDEX_PREDICATE("index predicates"),
     GENERATED_COLUMN("column generation expressions"),
+    PARTITION_KEY("partition key expressions"),
+    PARTITION_BOUND("partition bound"),
     TRANSFORM("transform expressions"),
     EXECUTE_PARAMETER("EXECUTE parameters");
 

@@ -103,7 +103,8 @@ final class FromBinder {
         state.viewText(outer).ifPresent(text -> text.table(name, relation));
         return switch (relation) {
             case VirtualTable table -> virtualTable(table, alias, place);
-            case BaseTable table -> storedTable(table, alias, place);
+            case BaseTable table ->
+                    storedTable(name.only() ? table : table.withDescendants(), alias, place);
             case View view -> view(view, alias, place);
         };
     }
@@ -306,8 +307,11 @@ final class FromBinder {
             source = derived.withOutput(new Compute.Output(Constant.TRUE, marker.slot()));
             presence = marker;
         }
+        var table = new ScopeTable(alias.name(), relation, columns, rowFields, wholeRow, presence);
         tablesSoFar.add(
-                new ScopeTable(alias.name(), relation, columns, rowFields, wholeRow, presence));
+                source instanceof Source.Stored stored && stored.table().equals(relation)
+                        ? table.withSystemColumns(stored.table(), stored.columns())
+                        : table);
         return new BoundFrom(source, VisibleNames.of(tablesSoFar.getLast()));
     }
 }

@@ -42,7 +42,8 @@ final class GroupingBinder {
             allowDependentColumns(join.right());
         } else if (source instanceof Source.Stored table
                 && !table.primaryKey().isEmpty()
-                && table.primaryKey().stream()
+                && table.table().identifyingColumns().stream()
+                        .map(table.columns()::get)
                         .allMatch(column -> Expressions.contains(keys, column))) {
             ungroupedSlots.andNot(table.slots());
         }

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Expression;
@@ -42,6 +43,9 @@ public final class RowScope {
                 ScopeTable.visible(columns, values, table == null ? 0 : table.oid());
         var added =
                 new ScopeTable(alias, table, visible, visible, ScopeTable.WholeRow.RECORD, null);
+        if (table != null) {
+            added = added.withSystemColumns(table, values);
+        }
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
         return new RowScope(state, outer, names.concat(VisibleNames.of(added)), SlotList.of(all));
@@ -69,6 +73,14 @@ public final class RowScope {
         if (clause == Clause.TRANSFORM) {
             return noAutomaticCast("result of USING clause for column", column)
                     .withHint("You might need to add an explicit cast.");
+        }
+        if (clause == Clause.PARTITION_BOUND) {
+            return SqlErrors.of(
+                            SqlState.DATATYPE_MISMATCH,
+                            "specified value cannot be cast to type %s for column \"%s\"",
+                            column.type().displayName(),
+                            column.name())
+                    .at(operand.position());
         }
         boolean isDefault = clause == Clause.COLUMN_DEFAULT || clause == Clause.GENERATED_COLUMN;
         return isDefault

@@ -62,6 +62,14 @@ record Scope(
     private Optional<NamedValue> unqualifiedColumn(Expr.ColumnRef reference) {
         for (Scope scope = this; scope != null; scope = scope.parent) {
             Optional<NamedValue> column = find(scope.names.columns(), reference);
+            if (column.isEmpty()) {
+                column =
+                        find(
+                                scope.names.tables().stream()
+                                        .flatMap(table -> table.systemColumn(reference).stream())
+                                        .toList(),
+                                reference);
+            }
             if (column.isPresent()) {
                 return column;
             }

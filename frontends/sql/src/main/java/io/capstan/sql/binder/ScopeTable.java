@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An item of FROM, under the name by which the query refers to it.
@@ -29,7 +30,30 @@ record ScopeTable(
         List<NamedValue> columns,
         List<NamedValue> rowFields,
         WholeRow wholeRow,
-        @Nullable Expression presence) {
+        @Nullable Expression presence,
+        Supplier<List<NamedValue>> systemColumns) {
+    ScopeTable(
+            String name,
+            @Nullable Relation relation,
+            List<NamedValue> columns,
+            List<NamedValue> rowFields,
+            WholeRow wholeRow,
+            @Nullable Expression presence) {
+        this(name, relation, columns, rowFields, wholeRow, presence, List::of);
+    }
+
+    /// `values` has one for each column of the table, the hidden ones included.
+    ScopeTable withSystemColumns(BaseTable table, List<? extends Expression> values) {
+        return new ScopeTable(
+                name,
+                relation,
+                columns,
+                rowFields,
+                wholeRow,
+                presence,
+                () -> SystemColumns.of(table, values));
+    }
+
     /// What the name alone means in an expression.
     enum WholeRow {
         RECORD,
@@ -75,8 +99,11 @@ record ScopeTable(
         return relation != null && relation.name().equals(name) ? relation.schema() : null;
     }
 
-    /// `tableoid`, which is a constant because no table inherits from another.
+    /// `tableoid` or `ctid`. A system table has only the former, as a constant.
     Optional<NamedValue> systemColumn(Expr.ColumnRef reference) {
+        for (NamedValue column : systemColumns.get())
+            if (column.name().equals(reference.name()))
+                return Optional.of(column.at(reference.position()));
         if (!reference.name().equals("tableoid")
                 || wholeRow != WholeRow.RECORD
                 || !(relation instanceof BaseTable table)) {

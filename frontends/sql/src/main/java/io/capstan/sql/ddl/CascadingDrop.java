@@ -18,6 +18,8 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -67,20 +69,34 @@ final class CascadingDrop {
                                 !(relation instanceof SequenceDefinition sequence
                                         && sequence.owner() != null))
                         .toList();
-        content.forEach(relation ->
-                dependents.add(new Dependent(describe(relation), "schema " + schema.name())));
+        content.stream()
+                .filter(relation ->
+                        !(relation instanceof TableDefinition table
+                                && table.isPartition()
+                                && content.contains(
+                                        edit.table(table.traits().parentOids().getFirst()))))
+                .forEach(relation ->
+                        dependents.add(
+                                new Dependent(describe(relation), "schema " + schema.name())));
         removeRelations(content);
         edit.remove(schema.oid());
     }
 
     /// Removes all of them first, so that they do not count as dependents of each other.
     void removeRelations(List<? extends RelationDefinition> relations) {
-        relations.forEach(relation -> edit.remove(relation.oid()));
-        for (RelationDefinition relation : relations) {
+        List<RelationDefinition> all = withDescendants(relations);
+        all.forEach(relation -> edit.remove(relation.oid()));
+        for (RelationDefinition relation : all) {
             switch (relation) {
                 case TableDefinition table -> {
                     edit.requireNoDeferredChecks(table, "DROP TABLE");
                     removeReferences(table.oid(), _ -> true, describe(table));
+                    if (table.isPartition()
+                            && edit.catalog()
+                                    .entry(table.traits().parentOids().getFirst())
+                                    .isPresent())
+                        for (TableDefinition above : edit.catalog().ancestors(table))
+                            removeReferences(above.oid(), _ -> true, describe(table));
                     removeRelations(edit.catalog().sequencesOf(table.oid()));
                 }
                 case SequenceDefinition sequence ->
@@ -89,6 +105,23 @@ final class CascadingDrop {
             }
             removeViews(new Views(edit).reading(relation.oid()), describe(relation));
         }
+    }
+
+    /// Partitions go with their parent. Tables that inherit count as dependents.
+    private List<RelationDefinition> withDescendants(List<? extends RelationDefinition> named) {
+        List<RelationDefinition> all = new ArrayList<>(named);
+        Set<Integer> oids =
+                named.stream()
+                        .map(RelationDefinition::oid)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        for (int i = 0; i < all.size(); i++)
+            for (TableDefinition child : edit.catalog().children(all.get(i).oid())) {
+                if (!oids.add(child.oid())) continue;
+                if (!child.isPartition())
+                    dependents.add(new Dependent(describe(child), describe(all.get(i))));
+                all.add(child);
+            }
+        return all;
     }
 
     void removeIndex(int tableOid, IndexDefinition index) {
@@ -141,9 +174,11 @@ final class CascadingDrop {
         for (SqlCatalog.Reference reference : edit.catalog().referencesTo(parentOid)) {
             if (!affected.test(reference.key())) continue;
             edit.requireNoDeferredChecks(reference.child(), "ALTER TABLE");
-            dependents.add(
-                    new Dependent(
-                            describeConstraint(reference.child(), reference.key().name()), cause));
+            if (reference.child().traits().of(reference.key().oid()).parentOid() == 0)
+                dependents.add(
+                        new Dependent(
+                                describeConstraint(reference.child(), reference.key().name()),
+                                cause));
             edit.put(edit.table(reference.child().oid()).without(reference.key().oid()));
         }
     }

@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.Clause;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -172,6 +174,26 @@ record Constraints(SchemaEdit edit, int tableOid) {
         StoredExpression condition =
                 expressions.store(
                         expressions.scope().condition(check.condition().expr(), Clause.CHECK));
+        CheckConstraint inherited =
+                InheritedParts.checkNamed(table, Objects.requireNonNullElse(check.name(), ""))
+                        .filter(own ->
+                                !table.traits().of(own.oid()).local()
+                                        && own.condition().equals(condition))
+                        .orElse(null);
+        if (inherited != null) {
+            if (check.noInherit())
+                throw SqlErrors.of(
+                        SqlState.INVALID_OBJECT_DEFINITION,
+                        "constraint \"%s\" conflicts with inherited constraint on relation \"%s\"",
+                        inherited.name(),
+                        table.name());
+            edit.notice(
+                    Notice.of(
+                            "merging constraint \""
+                                    + inherited.name()
+                                    + "\" with inherited definition"));
+            return table.isPartition() ? table : table.with(inherited.oid(), PartTraits.NONE);
+        }
         List<String> onlyColumn =
                 condition.columns().size() == 1
                         ? List.of(table.column(condition.columns().getFirst()).name())

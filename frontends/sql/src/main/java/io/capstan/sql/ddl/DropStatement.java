@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.Ddl;
@@ -51,6 +52,17 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
             reportMissing(SqlState.UNDEFINED_OBJECT, name);
             return;
         }
+        int parentOid = found.table().traits().of(found.index().oid()).parentOid();
+        if (parentOid != 0 && !found.index().isConstraint())
+            for (IndexDefinition parent :
+                    edit.catalog().ancestors(found.table()).getFirst().indexes())
+                if (parent.oid() == parentOid)
+                    throw CascadingDrop.required("index " + name, "index " + parent.name());
+        if (drop.concurrently() && found.table().isPartitioned())
+            throw SqlErrors.of(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot drop partitioned index \"%s\" concurrently",
+                    name.name());
         if (found.index().isConstraint())
             throw CascadingDrop.required(
                     "index " + name, CascadingDrop.describeConstraint(found.table(), name.name()));

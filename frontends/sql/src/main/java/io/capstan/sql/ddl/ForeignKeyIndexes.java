@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,14 @@ final class ForeignKeyIndexes {
         Set<Integer> referencedIndexes = new TreeSet<>();
         tables.forEach(table ->
                 table.foreignKeys().forEach(key -> referencedIndexes.add(key.parentIndexOid())));
+        for (TableDefinition table : tables)
+            table.primaryKey()
+                    .filter(key ->
+                            table.isPartition()
+                                    && !Collections.disjoint(
+                                            edit.catalog().withAncestors(table, key.oid()),
+                                            referencedIndexes))
+                    .ifPresent(key -> referencedIndexes.add(key.oid()));
         for (TableDefinition table : tables) update(edit, table, needed(table, referencedIndexes));
     }
 

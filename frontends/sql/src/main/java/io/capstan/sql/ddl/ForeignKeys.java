@@ -29,6 +29,13 @@ record ForeignKeys(SchemaEdit edit) {
             throw SqlException.unsupported("a foreign key from or to a table without transactions");
         }
         TemporaryEdits.requireFittingParent(edit, child, parent);
+        if (child.isPartitioned() && !validated)
+            throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "cannot add NOT VALID foreign key on partitioned table \"%s\" referencing relation \"%s\"",
+                            child.name(),
+                            parent.name())
+                    .withDetail("This feature is not yet supported on partitioned tables.");
         Indexes.requirePartCount(written.columns().size());
         List<Integer> columns = numbers(child, written.columns());
         List<Integer> parentColumns =
@@ -39,6 +46,11 @@ record ForeignKeys(SchemaEdit edit) {
                 written.referencedColumns().isEmpty()
                         ? primaryKey(parent)
                         : uniqueIndex(parent, parentColumns);
+        if (!edit.catalog().isComplete(parent, index))
+            throw SqlErrors.of(
+                    SqlState.INVALID_FOREIGN_KEY,
+                    "there is no unique constraint matching given keys for referenced table \"%s\"",
+                    parent.name());
         if (columns.size() != parentColumns.size())
             throw new SqlException(
                     SqlState.INVALID_FOREIGN_KEY,

@@ -35,6 +35,12 @@ record Indexes(SchemaEdit edit) {
     Optional<SqlCatalog.TableIndex> create(Ddl.CreateIndex create) {
         refuseUnsupported(create);
         TableDefinition table = edit.requireTable(create.table());
+        if (create.table().only()) edit.leaveChildrenOf(table.oid());
+        if (create.concurrently() && table.isPartitioned())
+            throw SqlErrors.of(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot create index on partitioned table \"%s\" concurrently",
+                    table.name());
         requirePartCount(create.elements().size());
         var expressions = new TableExpressions(edit, table);
         List<IndexDefinition.Part> parts =

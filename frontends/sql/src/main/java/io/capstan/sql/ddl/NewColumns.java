@@ -25,10 +25,12 @@ record NewColumns(SchemaEdit edit, int tableOid) {
     void add(List<ColumnDefinition> columns) {
         TableDefinition table = edit.table(tableOid);
         for (ColumnDefinition written : columns) {
-            SqlType type =
-                    serialType(written.type())
-                            .orElseGet(() ->
-                                    TypeResolver.resolve(written.type(), edit.context().names()));
+            SqlType type = typeOf(written);
+            if (isSystemColumn(written.name()))
+                throw SqlErrors.of(
+                        SqlState.DUPLICATE_COLUMN,
+                        "column name \"%s\" conflicts with a system column name",
+                        written.name());
             if (written.collation() != null) TypeResolver.checkCollation(written.collation());
             table =
                     table.with(
@@ -43,6 +45,11 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         // A second pass, because a generated column can use a later one.
         columns.forEach(this::addDefault);
         refuseNestedGeneration(edit.table(tableOid));
+    }
+
+    SqlType typeOf(ColumnDefinition written) {
+        return serialType(written.type())
+                .orElseGet(() -> TypeResolver.resolve(written.type(), edit.context().names()));
     }
 
     /// The columns of a table or view that has the result of a query.
@@ -77,6 +84,10 @@ record NewColumns(SchemaEdit edit, int tableOid) {
             return TableColumn.of(number, name, SqlType.byOid(type.oid()).orElseThrow());
         requireStorable(name, type);
         return TableColumn.of(number, name, type);
+    }
+
+    static boolean isSystemColumn(String name) {
+        return name.matches("tableoid|ctid|xmin|xmax|cmin|cmax");
     }
 
     static void requireStorable(String column, SqlType type) {
@@ -158,7 +169,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         }
     }
 
-    static Optional<SqlType> serialType(TypeName type) {
+    private static Optional<SqlType> serialType(TypeName type) {
         Optional<SqlType> serial =
                 switch (type.name().toString()) {
                     case "smallserial", "serial2" -> Optional.of(SqlType.INT2);

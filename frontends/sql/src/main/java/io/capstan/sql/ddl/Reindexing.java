@@ -51,7 +51,14 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
     private List<TableDefinition> namedTables() {
         QualifiedName name = statement.name();
         return switch (statement.kind()) {
-            case INDEX, TABLE, VIEW, SEQUENCE -> List.of(edit.requireTable(name));
+            case INDEX, TABLE, VIEW, SEQUENCE -> {
+                TableDefinition table = edit.requireTable(name);
+                yield table.isPartitioned()
+                        ? edit.catalog().withDescendants(table).stream()
+                                .filter(below -> !below.isPartitioned())
+                                .toList()
+                        : List.of(table);
+            }
             case SCHEMA -> {
                 int schema = new Schemas(edit).find(name.name(), false).orElseThrow().oid();
                 yield edit.catalog().tables().stream()
@@ -82,6 +89,9 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
 
     /// The entries of a primary key are the rows. Only its copy for foreign keys can be rebuilt.
     private void rebuildIndex(SqlCatalog.TableIndex found) {
+        for (TableDefinition child : edit.catalog().children(found.table().oid()))
+            InheritedParts.attachedTo(found.index().oid(), child)
+                    .ifPresent(index -> rebuildIndex(new SqlCatalog.TableIndex(child, index)));
         rebuild(
                 found.table(),
                 index ->

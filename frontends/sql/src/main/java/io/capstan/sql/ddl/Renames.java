@@ -7,6 +7,7 @@ import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -102,6 +103,9 @@ record Renames(SchemaEdit edit) {
                                 old.columns());
         for (IndexDefinition index : table.indexes())
             renamed = renamed.with(index.mapExpressions(rewrite));
+        PartitionKey key = table.traits().key();
+        if (key != null)
+            renamed = renamed.with(renamed.traits().withKey(key.mapExpressions(rewrite)));
         for (CheckConstraint check : table.checks())
             renamed = renamed.with(check.withCondition(rewrite.apply(check.condition())));
         for (TableColumn other : renamed.columns()) {

@@ -35,6 +35,7 @@ final class SchemaEdit {
     private final SessionAccess access;
     private final CatalogNamespace namesBefore;
     private SqlCatalog matchingStorage;
+    private int onlyTableOid;
 
     SchemaEdit(WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         this.context = context;
@@ -84,6 +85,25 @@ final class SchemaEdit {
     void put(CatalogEntry entry) {
         if (!TemporaryEdits.admit(this, entry)) access.requireForEdit(namesBefore, entry);
         context.transaction().editCatalog(catalog().with(entry));
+    }
+
+    /// For a change that only follows from that of another table, and so needs no right.
+    void putUnchecked(TableDefinition table) {
+        var _ = TemporaryEdits.admit(this, table);
+        context.transaction().editCatalog(catalog().with(table));
+    }
+
+    void requireRightToChange(TableDefinition table) {
+        if (!table.storage().isTemporary()) access.requireForEdit(namesBefore, table);
+    }
+
+    /// The statement names this table with ONLY.
+    void leaveChildrenOf(int tableOid) {
+        onlyTableOid = tableOid;
+    }
+
+    boolean leavesChildrenOf(int tableOid) {
+        return onlyTableOid == tableOid;
     }
 
     /// Changes the states of a table's indexes as one of the [OnlineSteps].

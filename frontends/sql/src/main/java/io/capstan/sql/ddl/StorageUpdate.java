@@ -45,6 +45,7 @@ final class StorageUpdate {
     }
 
     void run() {
+        new InheritedParts(edit).passOnChanges(before);
         ForeignKeyIndexes.update(edit);
         new DirectoryTables(edit).update(before);
         context.transaction().lockChangedTables();
@@ -146,7 +147,9 @@ final class StorageUpdate {
                             || isRecomputed(key.parentOid(), key.parentColumns());
             if (!key.validated() || (held && !valuesChanged)) continue;
             edit.change().excludeWriters(table);
-            edit.change().excludeWriters(edit.table(key.parentOid()));
+            TableDefinition parent = edit.table(key.parentOid());
+            (parent.isPartitioned() ? edit.catalog().withDescendants(parent) : List.of(parent))
+                    .forEach(edit.change()::excludeWriters);
             new TableBuilder(context, table).validateForeignKey(key);
         }
     }

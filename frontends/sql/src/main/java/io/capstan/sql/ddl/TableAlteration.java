@@ -47,11 +47,17 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         TableDefinition table = edit.requireTable(alter.name());
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
         refuseChainedConversions(alter.actions());
+        if (alter.name().only()) edit.leaveChildrenOf(table.oid());
+        var recursive =
+                new RecursiveAlteration(
+                        edit,
+                        table.oid(),
+                        (oid, action) -> new TableAlteration(edit, edit.table(oid)).apply(action));
         for (AlterAction action :
                 alter.actions().stream()
                         .sorted(Comparator.comparingInt(TableAlteration::rank))
                         .toList()) {
-            new TableAlteration(edit, edit.table(table.oid())).apply(action);
+            recursive.apply(action);
             new StorageUpdate(edit).run();
         }
     }
@@ -67,6 +73,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
                 new StorageOptions(edit).setOnIndex(oid, set.options());
             else if (action instanceof AlterAction.ResetOptions reset)
                 new StorageOptions(edit).reset(oid, reset.options());
+            else if (action instanceof AlterAction.Attach attach && attach.bound() == null)
+                new Partitions(edit).attachIndex(found.get(), attach.partition());
             else throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
         }
         return true;
@@ -115,8 +123,9 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
                     column(drop.column()).dropExpression(drop.ifExists());
             case AlterAction.AlterConstraint change ->
                     new KeyConstraints(edit, table).alter(change);
-            case AlterAction.Attach _, AlterAction.Detach _, AlterAction.Inherit _ ->
-                    throw SqlException.unsupported("partitioning and inheritance");
+            case AlterAction.Attach attach -> new Partitions(edit).attach(table, attach);
+            case AlterAction.Detach detach -> new Partitions(edit).detach(table, detach);
+            case AlterAction.Inherit change -> new Parents(edit).alter(table, change);
             case AlterAction.SetLogged set -> new Tuning(edit).setLogged(table, set.logged());
             case AlterAction.ClusterOn cluster ->
                     new Tuning(edit).clusterOn(table, cluster.index());

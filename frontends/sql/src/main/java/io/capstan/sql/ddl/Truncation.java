@@ -8,8 +8,10 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// TRUNCATE gives tables new, empty storage. The old rows are removed later, so it takes the same
 /// time for any number of rows.
@@ -28,10 +30,10 @@ record Truncation(SchemaEdit edit) {
     private List<TableDefinition> withChildren(Ddl.Truncate truncate) {
         List<TableDefinition> tables =
                 new ArrayList<>(
-                        truncate.tables().stream().map(edit::requireTable).distinct().toList());
+                        truncate.tables().stream().flatMap(this::named).distinct().toList());
         for (int i = 0; i < tables.size(); i++) {
             for (SqlCatalog.Reference reference :
-                    edit.catalog().referencesTo(tables.get(i).oid())) {
+                    edit.catalog().referencesToRowsOf(tables.get(i))) {
                 TableDefinition child = reference.child();
                 if (tables.contains(child)) continue;
                 if (!truncate.cascade()) throw referenced(tables.get(i), child);
@@ -40,6 +42,16 @@ record Truncation(SchemaEdit edit) {
             }
         }
         return tables;
+    }
+
+    private Stream<TableDefinition> named(QualifiedName name) {
+        TableDefinition table = edit.requireTable(name);
+        if (!name.only()) return edit.catalog().withDescendants(table).stream();
+        if (!table.isPartitioned()) return Stream.of(table);
+        throw new SqlException(
+                        SqlState.WRONG_OBJECT_TYPE, "cannot truncate only a partitioned table")
+                .withHint(
+                        "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.");
     }
 
     private static SqlException referenced(TableDefinition parent, TableDefinition child) {

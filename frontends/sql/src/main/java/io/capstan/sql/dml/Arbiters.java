@@ -47,7 +47,7 @@ final class Arbiters {
                         .filter(index -> index.isDeclaredUnique() && index.isMaintained())
                         .toList();
         if (clause.constraint() != null) return List.of(named(clause.constraint(), table));
-        if (clause.target().isEmpty()) return unique;
+        if (clause.target().isEmpty()) return table.isPartitioned() ? List.of() : unique;
         Set<String> keys = new TreeSet<>();
         for (IndexElement element : clause.target())
             keys.add(scope.value(element.key().expr(), Clause.INDEX_EXPRESSION).sql());

@@ -75,12 +75,14 @@ final class ChangePlan implements DmlPlan {
             @Nullable Object[] after =
                     set == null ? null : set.apply(execution, input, writer.rules());
             changes.add(new RowChange(Arrays.copyOf(input, table.stored().width()), after));
-            @Nullable Object[] result = input.clone();
-            if (after != null) System.arraycopy(after, 0, result, 0, after.length);
-            results.add(result);
+            results.add(input.clone());
         }
         writer.apply(changes);
         writer.endBatch();
-        for (@Nullable Object[] result : results) affected.add(result);
+        for (int i = 0; i < results.size(); i++) {
+            @Nullable Object[] after = changes.get(i).after();
+            if (after != null) System.arraycopy(after, 0, results.get(i), 0, after.length);
+            affected.add(results.get(i));
+        }
     }
 }

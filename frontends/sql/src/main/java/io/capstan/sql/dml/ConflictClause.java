@@ -70,6 +70,7 @@ final class ConflictClause {
             @Nullable Object[] result =
                     existing == null ? row : resolve(existing, row, execution, writer);
             if (result == null) continue;
+            if (existing != null) writer.requireInPlace(existing, result);
             writer.apply(List.of(new RowChange(existing, result)));
             affected.add(result);
         }

@@ -26,6 +26,8 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
             Dml statement, StatementBinder outer, WriteContext context, boolean alone) {
         StatementBinder binder = outer.with(statement.with());
         WritableTable table = TargetColumns.table(statement.table().name(), context);
+        if (!(statement instanceof Dml.Insert))
+            table = statement.table().name().only() ? table.alone() : table.withDescendants();
         binder.require(Privilege.WRITE, table.stored());
         boolean onlyInserts =
                 statement instanceof Dml.Insert insert

@@ -25,7 +25,10 @@ final class TargetColumns {
         return switch (context.names()
                 .find(name)
                 .orElseThrow(() -> notFound(name, context.names()).at(name.position()))) {
-            case TableDefinition table -> context.writable(table);
+            case TableDefinition table ->
+                    table.isPartitioned()
+                            ? context.writable(table).withDescendants()
+                            : context.writable(table);
             case ViewDefinition view ->
                     throw SqlException.unsupported("writing to view \"" + view.name() + "\"");
             case SequenceDefinition sequence ->

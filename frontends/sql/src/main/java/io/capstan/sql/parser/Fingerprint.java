@@ -1,7 +1,7 @@
 package io.capstan.sql.parser;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.sql.parser.Token.Kind;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the constants among the tokens of a statement, and hashes all other tokens. So statements
 /// that differ only in constants, case, blanks and comments have the same hash.

@@ -94,7 +94,7 @@ public record ComputedIndex(Index index, List<Expression> keys, Expression predi
         return !value.name().equals(source.table().columns().get(position).name());
     }
 
-    private static boolean isAbsolute(DateTimeLiteral literal) {
+    static boolean isAbsolute(DateTimeLiteral literal) {
         Pattern form = literal.type().is(SqlType.TIMESTAMPTZ) ? WITH_OFFSET : ABSOLUTE;
         return Expressions.anyMatch(
                 literal.reading(),

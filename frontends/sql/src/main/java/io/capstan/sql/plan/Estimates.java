@@ -46,7 +46,9 @@ public final class Estimates {
     /// Null if the planner has not asked for them yet.
     @Nullable TableStatistics consulted(BaseTable table) {
         for (Consulted earlier : consulted) {
-            if (earlier.table().oid() == table.oid()) return earlier.statistics();
+            if (earlier.table().oid() == table.oid()
+                    && earlier.table().hasDescendants() == table.hasDescendants())
+                return earlier.statistics();
         }
         return null;
     }

@@ -109,6 +109,10 @@ public final class Planner {
         return slots;
     }
 
+    TrialEvaluation trial() {
+        return trial;
+    }
+
     Estimator estimator() {
         return estimator;
     }

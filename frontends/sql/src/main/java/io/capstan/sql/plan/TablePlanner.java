@@ -52,6 +52,9 @@ final class TablePlanner {
 
     /// All that are worth comparing. Those that only ascend by one of `joinSlots` are among them.
     List<CandidatePlan> candidates(BitSet joinSlots) {
+        if (source.table().hasDescendants() && source.table() instanceof Hierarchy.Owner owner)
+            return new HierarchyPlanner(planner, source, conditions, goal)
+                    .candidates(owner.hierarchy());
         List<IndexMatch> matches = matches();
         for (IndexMatch match : matches) {
             if (match.isLookup() && match.hasOnePrefix()) return withBatch(match, lookup(match));

@@ -63,7 +63,7 @@ final class TrialEvaluation {
                                         && node.type().category() != 'D'));
     }
 
-    private <T> Optional<T> attempt(Function<Execution, Optional<T>> work) {
+    <T> Optional<T> attempt(Function<Execution, Optional<T>> work) {
         try {
             return context.flatMap(
                     session -> work.apply(new Execution(session, new Object[0], slots.count())));

@@ -1,5 +1,7 @@
 package io.capstan.sql.relation;
 
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,30 @@ public non-sealed interface BaseTable extends Relation {
     /// The value of this column in the rows that are older than the column.
     default @Nullable Object missingValue(int position) {
         return null;
+    }
+
+    /// The table together with its partitions or children, as a name without ONLY means it.
+    default BaseTable withDescendants() {
+        return this;
+    }
+
+    /// Whether its rows are those of several tables. Its last columns, and its primary index, are
+    /// then [Column#TABLEOID] and [Column#CTID].
+    default boolean hasDescendants() {
+        return false;
+    }
+
+    /// The `ctid` of the row with this primary key.
+    default Bytes tidOf(@Nullable Object[] primaryKey) {
+        throw SqlException.unsupported("ctid of \"" + name() + "\"");
+    }
+
+    /// The positions of the columns on which all others depend, for GROUP BY.
+    default List<Integer> identifyingColumns() {
+        return primaryIndex().stream()
+                .flatMap(index -> index.parts().stream())
+                .map(Index.Part::column)
+                .toList();
     }
 
     default Optional<Index> primaryIndex() {

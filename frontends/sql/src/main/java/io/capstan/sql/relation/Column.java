@@ -7,6 +7,9 @@ import io.capstan.sql.type.SqlType;
 /// @param number the column's `attnum`, which clients see in row descriptions
 /// @param hidden whether SQL cannot name the column, like the row id of a table without primary key
 public record Column(String name, SqlType type, int number, boolean notNull, boolean hidden) {
+    public static final Column CTID = new Column("ctid", SqlType.TID, -1, true, true);
+    public static final Column TABLEOID = new Column("tableoid", SqlType.OID, -6, true, true);
+
     /// Whether the column is younger than the view that reads it. Then only whole rows show it.
     public boolean isAddedLater() {
         return hidden && number > 0;

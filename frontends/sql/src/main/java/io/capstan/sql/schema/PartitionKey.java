@@ -1,6 +1,7 @@
 package io.capstan.sql.schema;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// How a partitioned table divides its rows among its partitions.
 ///
@@ -15,6 +16,17 @@ public record PartitionKey(Strategy strategy, List<IndexDefinition.Part> parts) 
 
     public PartitionKey {
         parts = List.copyOf(parts);
+    }
+
+    public PartitionKey mapExpressions(UnaryOperator<StoredExpression> change) {
+        return new PartitionKey(
+                strategy,
+                parts.stream()
+                        .map(part ->
+                                part.expression() == null
+                                        ? part
+                                        : part.withKey(0, change.apply(part.expression())))
+                        .toList());
     }
 
     public boolean uses(int column) {

@@ -149,6 +149,7 @@ public final class SqlCatalog {
 
     /// The table, then its descendants, each once and level by level.
     public List<TableDefinition> withDescendants(TableDefinition table) {
+        if (!children.containsKey(table.oid())) return List.of(table);
         List<TableDefinition> found = new ArrayList<>(List.of(table));
         Set<Integer> oids = new TreeSet<>();
         for (int i = 0; i < found.size(); i++)
@@ -174,6 +175,36 @@ public final class SqlCatalog {
             }
         }
         return found;
+    }
+
+    /// The foreign keys whose parent is this table, or a partitioned table above it.
+    public List<Reference> referencesToRowsOf(TableDefinition table) {
+        List<Reference> found = new ArrayList<>(referencesTo(table.oid()));
+        for (TableDefinition above : ancestors(table)) found.addAll(referencesTo(above.oid()));
+        return found;
+    }
+
+    /// The oid of an index, and those of the partitioned indexes above it.
+    public List<Integer> withAncestors(TableDefinition table, int indexOid) {
+        List<Integer> oids = new ArrayList<>(List.of(indexOid));
+        TableDefinition below = table;
+        for (TableDefinition above : ancestors(table)) {
+            oids.add(below.traits().of(oids.getLast()).parentOid());
+            below = above;
+        }
+        return oids;
+    }
+
+    /// Whether the index covers all rows. That of a partitioned table does once every partition has
+    /// such an index attached to it.
+    public boolean isComplete(TableDefinition table, IndexDefinition index) {
+        if (!table.isPartitioned()) return index.isValid();
+        return children(table.oid()).stream()
+                .allMatch(child ->
+                        child.indexes().stream()
+                                .anyMatch(own ->
+                                        child.traits().of(own.oid()).parentOid() == index.oid()
+                                                && isComplete(child, own)));
     }
 
     /// The sequences that belong to columns of this table.

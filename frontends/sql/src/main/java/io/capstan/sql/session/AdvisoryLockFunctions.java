@@ -1,12 +1,12 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.store.KvTransaction.LockMode;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.store.KvTransaction.LockMode;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.AdvisoryLocks.Scope;
 

@@ -6,10 +6,12 @@ import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyWriter;
 import io.capstan.sql.dml.CopyColumns;
 import io.capstan.sql.dml.CopyIn;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Option;
@@ -47,7 +49,15 @@ record CopyCommands(EngineSession session) {
                             .toList();
         else if (copy.columns().isEmpty()) values = List.of(new Expr.Star(List.of(), position));
         else values = copy.columns().stream().map(column).toList();
-        return new Command.CopyTo(Query.from(copy.table(), values), copy.options());
+        if (session.context().names().catalog().entry(oidOf(copy)).orElse(null)
+                        instanceof TableDefinition table
+                && table.isPartitioned())
+            throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "cannot copy from partitioned table \"%s\"",
+                            table.name())
+                    .withHint("Try the COPY (SELECT ...) TO variant.");
+        return new Command.CopyTo(Query.from(copy.table().withOnly(), values), copy.options());
     }
 
     int oidOf(Command.CopyTableTo copy) {

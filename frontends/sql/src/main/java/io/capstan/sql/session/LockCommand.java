@@ -21,7 +21,13 @@ record LockCommand(SessionContext context, Command.Lock lock) {
     void run() {
         context.transaction().verifyCatalog();
         Map<Integer, RelationDefinition> relations = new LinkedHashMap<>();
-        for (QualifiedName name : lock.tables()) add(find(name), relations);
+        for (QualifiedName name : lock.tables()) {
+            RelationDefinition found = find(name);
+            add(found, relations);
+            if (found instanceof TableDefinition table && !name.only())
+                for (TableDefinition below : context.names().catalog().withDescendants(table))
+                    if (!below.storage().isTemporary()) relations.putIfAbsent(below.oid(), below);
+        }
         context.transaction()
                 .lockExplicitly(List.copyOf(relations.values()), lock.mode(), lock.waits());
     }

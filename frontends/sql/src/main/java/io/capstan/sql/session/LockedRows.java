@@ -56,7 +56,12 @@ final class LockedRows {
     }
 
     static LockedRows of(QueryPlan plan) {
-        List<KeyLookup> locks = locksOf(plan.subplan().root());
+        List<KeyLookup> locks =
+                locksOf(plan.subplan().root()).stream()
+                        .filter(lock ->
+                                lock.table().table() instanceof StoredTable table
+                                        && !table.hasDescendants())
+                        .toList();
         return locks.isEmpty()
                 ? NONE
                 : new LockedRows(locks.stream().map(KeyLookup::table).toList());

@@ -30,6 +30,7 @@ import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.MemberTable;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.statistics.StatisticsSummary;
@@ -298,6 +299,9 @@ final class SessionContext implements WriteContext, PlanningContext {
 
     @Override
     public TableStatistics statisticsOf(BaseTable table) {
+        if (table instanceof MemberTable member) return statisticsOf(member.own());
+        if (table instanceof StoredTable root && root.hasDescendants())
+            return root.tree().statistics(statistics::of);
         return table instanceof StoredTable stored
                 ? statistics.of(stored.definition())
                 : TableStatistics.UNKNOWN;

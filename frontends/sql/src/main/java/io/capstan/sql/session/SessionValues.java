@@ -8,6 +8,8 @@ import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.partition.PartitionKeys;
+import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
@@ -16,6 +18,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.system.ObjectNames;
@@ -23,11 +26,13 @@ import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.TypeKind;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +42,7 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     private final SessionContext context;
     private final OpenSessionRequest request;
     private final Environment environment;
+    private final Tids.Printed printedTids = new Tids.Printed();
 
     SessionValues(SessionContext context, OpenSessionRequest request, Environment environment) {
         this.context = context;
@@ -75,6 +81,11 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public long clockUnixMicros() {
         return environment.unixMicros();
+    }
+
+    @Override
+    public Optional<Tids.Printed> printedTids() {
+        return Optional.of(printedTids);
     }
 
     @Override
@@ -168,6 +179,16 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public List<StoredSetting> storedSettingsAtHand() {
         return new StoredSettingCommands(context).atHand();
+    }
+
+    @Override
+    public PartitionText partitionText(TableDefinition table) {
+        return new PartitionText(PartitionKeys.bind(table, context.names()), this);
+    }
+
+    @Override
+    public List<TableDefinition> partitionsInOrder(TableDefinition table) {
+        return context.names().partitions(table).partitions();
     }
 
     @Override

@@ -44,7 +44,14 @@ record VacuumCommands(SessionContext context) {
                         ? names.catalog().tables().stream().map(names::relation).toList()
                         : named;
         for (Relation relation : relations) {
-            if (relation instanceof StoredTable table) analyze(table, verbose);
+            if (relation instanceof StoredTable table
+                    && table.definition().isPartitioned()
+                    && !named.isEmpty())
+                table.withDescendants()
+                        .tree()
+                        .withRows()
+                        .forEach(leaf -> analyze((StoredTable) names.relation(leaf), verbose));
+            else if (relation instanceof StoredTable table) analyze(table, verbose);
             else if (!CatalogNamespace.isSystemSchema(relation.schema()))
                 skip(relation, "cannot analyze non-tables or special system tables");
         }

@@ -9,7 +9,6 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.notification.Inbox;
-import io.capstan.sql.notification.NotificationBatch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

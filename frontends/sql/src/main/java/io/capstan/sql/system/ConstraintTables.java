@@ -13,6 +13,7 @@ import static io.capstan.sql.type.SqlType.PG_NODE_TREE;
 
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.Inheritance;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.system.RelationInfo.Index;
@@ -50,7 +51,12 @@ final class ConstraintTables {
                         (objects, row) ->
                                 TableTuning.isClusteredOn(
                                         objects.catalog(), row.table().oid(), row.oid()))
-                .column("indisvalid", BOOL, row -> row.definition().isValid())
+                .lookup(
+                        "indisvalid",
+                        BOOL,
+                        (objects, row) ->
+                                objects.catalog()
+                                        .isComplete(row.table().definition(), row.definition()))
                 .flags(false, "indcheckxmin")
                 .column("indisready", BOOL, row -> row.definition().isMaintained())
                 .column("indislive", BOOL, row -> row.definition().isMaintained())
@@ -90,7 +96,7 @@ final class ConstraintTables {
                 .column("conrelid", OID, row -> row.table().oid())
                 .constant("contypid", OID, 0)
                 .column("conindid", OID, ConstraintTables::indexOid)
-                .constant("conparentid", OID, 0)
+                .lookup("conparentid", OID, PartitionTables::parentOf)
                 .column(
                         "confrelid",
                         OID,
@@ -98,8 +104,16 @@ final class ConstraintTables {
                 .column("confupdtype", CHAR, row -> code(row, key -> actionCode(key.onUpdate())))
                 .column("confdeltype", CHAR, row -> code(row, key -> actionCode(key.onDelete())))
                 .column("confmatchtype", CHAR, row -> code(row, key -> key.matchFull() ? 'f' : 's'))
-                .flags(true, "conislocal")
-                .constant("coninhcount", INT4, 0)
+                .column(
+                        "conislocal",
+                        BOOL,
+                        row -> row.traits().local() && row.traits().parentOid() == 0)
+                .lookup(
+                        "coninhcount",
+                        INT4,
+                        (objects, row) ->
+                                Inheritance.ofConstraint(
+                                        objects.catalog(), row.table().definition(), row.name()))
                 .column(
                         "connoinherit",
                         BOOL,

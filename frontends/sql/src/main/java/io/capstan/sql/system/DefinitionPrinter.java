@@ -28,7 +28,12 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
                         .collect(Collectors.joining(", "));
         return (definition.isDeclaredUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
                 + Identifiers.quote(index.name())
-                + (" ON " + table + " USING btree (" + keys + ")")
+                + (" ON "
+                        + (index.table().definition().isPartitioned() ? "ONLY " : "")
+                        + table
+                        + " USING btree ("
+                        + keys
+                        + ")")
                 + optionalColumns(" INCLUDE ", index.table(), index.traits())
                 + nulls(definition)
                 + options(index)

@@ -42,9 +42,6 @@ final class EmptyTables {
             pg_foreign_table 3118
               ftrelid oid, ftserver oid, ftoptions _text
 
-            pg_inherits 2611
-              inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool
-
             pg_largeobject_metadata 2995
               oid oid, lomowner oid, lomacl _aclitem
 
@@ -54,10 +51,6 @@ final class EmptyTables {
 
             pg_opfamily 2753
               oid oid, opfmethod oid, opfname name, opfnamespace oid, opfowner oid
-
-            pg_partitioned_table 3350
-              partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector,
-              partclass oidvector, partcollation oidvector, partexprs pg_node_tree
 
             pg_policies 12018
               schemaname name, tablename name, policyname name, permissive text, roles _name,

@@ -14,6 +14,7 @@ import static io.capstan.sql.type.SqlType.PG_NODE_TREE;
 import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.XID;
 
+import io.capstan.sql.schema.Inheritance;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -80,12 +81,22 @@ final class RelationTables {
                                         row instanceof RelationInfo.Index index
                                                 ? index.table().oid()
                                                 : row.oid()))
-                .column("relkind", CHAR, row -> row.kind().code)
+                .column(
+                        "relkind",
+                        CHAR,
+                        row ->
+                                !PartitionTables.isPartitioned(row)
+                                        ? row.kind().code
+                                        : row instanceof RelationInfo.Index ? 'I' : 'p')
                 .lookup("relnatts", INT2, (objects, row) -> PgAttributeRow.of(objects, row).count())
                 .column("relchecks", INT2, RelationTables::checkCount)
                 .flags(false, "relhasrules")
                 .lookup("relhastriggers", BOOL, RelationTables::hasTriggers)
-                .flags(false, "relhassubclass", "relrowsecurity", "relforcerowsecurity")
+                .lookup(
+                        "relhassubclass",
+                        BOOL,
+                        (objects, row) -> !PartitionTables.children(objects, row).isEmpty())
+                .flags(false, "relrowsecurity", "relforcerowsecurity")
                 .flags(true, "relispopulated")
                 .lookup(
                         "relreplident",
@@ -94,13 +105,13 @@ final class RelationTables {
                                 row instanceof RelationInfo.Table
                                         ? TableTuning.replicaIdentity(objects.catalog(), row.oid())
                                         : 'n')
-                .flags(false, "relispartition")
+                .column("relispartition", BOOL, PartitionTables::isPartition)
                 .constant("relrewrite", OID, 0)
                 .constant("relfrozenxid", XID, 0)
                 .constant("relminmxid", XID, 0)
                 .nulls(ACLITEM.array(), "relacl")
                 .lookup("reloptions", TEXT.array(), RelationTables::options)
-                .nulls(PG_NODE_TREE, "relpartbound")
+                .lookup("relpartbound", PG_NODE_TREE, PartitionTables::bound)
                 .build();
     }
 
@@ -140,8 +151,20 @@ final class RelationTables {
                 .column("attidentity", CHAR, RelationTables::identityCode)
                 .column("attgenerated", CHAR, row -> row.isGenerated() ? "s" : "")
                 .flags(false, "attisdropped")
-                .flags(true, "attislocal")
-                .constant("attinhcount", INT4, 0)
+                .column(
+                        "attislocal",
+                        BOOL,
+                        row ->
+                                !(row.relation() instanceof RelationInfo.Table table)
+                                        || table.definition().traits().isLocal(row.number()))
+                .lookup(
+                        "attinhcount",
+                        INT4,
+                        (objects, row) ->
+                                row.relation() instanceof RelationInfo.Table table
+                                        ? Inheritance.ofColumn(
+                                                objects.catalog(), table.definition(), row.name())
+                                        : 0)
                 .column("attcollation", OID, row -> TypeProperties.collation(row.type()))
                 .nulls(ACLITEM.array(), "attacl")
                 .lookup("attoptions", TEXT.array(), (objects, row) -> row.options(objects))
@@ -211,7 +234,7 @@ final class RelationTables {
 
     private static int accessMethod(RelationInfo relation) {
         return switch (relation.kind()) {
-            case TABLE -> Oids.HEAP;
+            case TABLE -> PartitionTables.isPartitioned(relation) ? 0 : Oids.HEAP;
             case INDEX -> Oids.BTREE;
             case VIEW, SEQUENCE -> 0;
         };

@@ -11,6 +11,7 @@ public final class SystemCatalog {
             Stream.of(
                             RelationTables.all(),
                             ConstraintTables.all(),
+                            PartitionTables.all(),
                             List.<SystemTable<?>>of(DisabledTrigger.pgTrigger()),
                             TypeTables.all(),
                             OperatorTables.all(),

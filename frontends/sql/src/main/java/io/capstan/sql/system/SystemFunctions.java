@@ -11,7 +11,6 @@ import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +40,7 @@ public final class SystemFunctions {
         ServerFunctions.register(registry.stable());
         SizeFunctions.register(registry.stable());
         StatementViews.register(registry);
+        PartitionTables.register(registry.stable());
         PrivilegeFunctions.register(registry.stable());
     }
 
@@ -134,7 +134,6 @@ public final class SystemFunctions {
         for (String call :
                 List.of(
                         "pg_get_ruledef(oid, bool?)",
-                        "pg_get_partkeydef(oid)",
                         "pg_get_statisticsobjdef_columns(oid)",
                         "pg_get_function_sqlbody(oid)",
                         "shobj_description(oid, name)")) {
@@ -146,9 +145,6 @@ public final class SystemFunctions {
         add(
                 "pg_relation_is_publishable(regclass) bool",
                 (objects, a) -> objects.relation(a.int8(0)).map(_ -> false));
-        registry.setReturning(
-                "pg_partition_ancestors(regclass) (relid regclass)",
-                _ -> Collections.emptyIterator());
     }
 
     private void add(String signature, Lookup lookup) {

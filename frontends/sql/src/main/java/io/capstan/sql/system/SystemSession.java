@@ -4,10 +4,12 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.table.statistics.StatisticsSummary;
@@ -37,6 +39,15 @@ public interface SystemSession extends TypeContext {
 
     /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.
     List<String> searchPath();
+
+    /// For a partitioned table.
+    default PartitionText partitionText(TableDefinition table) {
+        throw new IllegalStateException("the session has no partitioned tables");
+    }
+
+    default List<TableDefinition> partitionsInOrder(TableDefinition table) {
+        return catalog().children(table.oid());
+    }
 
     /// What the rows or index entries of a temporary table take.
     default long temporaryBytes(int storageId) {

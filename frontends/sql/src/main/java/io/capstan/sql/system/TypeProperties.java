@@ -17,14 +17,14 @@ final class TypeProperties {
     private TypeProperties() {}
 
     static boolean passedByValue(SqlType type) {
-        return type.length() > 0 && type.length() <= Long.BYTES;
+        return type.length() > 0 && type.length() <= Long.BYTES && !type.is(SqlType.TID);
     }
 
     static char alignment(SqlType type) {
         return switch (type.kind()) {
             case INT8, FLOAT8, TIME, TIMESTAMP, TIMESTAMPTZ, INTERVAL, RECORD -> 'd';
             case BOOL, CHAR, NAME, UUID, UNKNOWN -> type.isArray() ? 'i' : 'c';
-            case INT2 -> type.isArray() ? 'i' : 's';
+            case INT2, TID -> type.isArray() ? 'i' : 's';
             default -> 'i';
         };
     }

@@ -5,6 +5,8 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.partition.PartitionKeys;
+import io.capstan.sql.partition.PartitionMap;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,8 @@ public final class CatalogNamespace implements Namespace {
 
     /// What the tables are read through, if the names are those of an earlier time.
     private @Nullable SqlTransaction past;
+
+    private final Map<Integer, PartitionMap> partitionMaps = new LinkedHashMap<>();
 
     /// `builtIns` has the functions and the relations of the system schemas.
     public CatalogNamespace(
@@ -209,6 +214,17 @@ public final class CatalogNamespace implements Namespace {
         return SqlErrors.of(SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist", name);
     }
 
+    /// The partitions of a partitioned table of this catalog.
+    public PartitionMap partitions(TableDefinition table) {
+        return partitionMaps.computeIfAbsent(
+                table.oid(),
+                oid ->
+                        new PartitionMap(
+                                Objects.requireNonNull(table.traits().key()).strategy(),
+                                PartitionKeys.bind(table, this).types(),
+                                catalog.children(oid)));
+    }
+
     /// The relation for a definition of this catalog.
     public Relation relation(RelationDefinition definition) {
         if (catalog.entry(definition.oid()).isEmpty())
@@ -221,7 +237,8 @@ public final class CatalogNamespace implements Namespace {
         String schema = catalog.schema(definition.schemaOid()).name();
         return switch (definition) {
             case TableDefinition table ->
-                    new StoredTable(schema, table, lastVisibleColumn, builtIns).readThrough(past);
+                    new StoredTable(schema, table, lastVisibleColumn, builtIns, this)
+                            .readThrough(past);
             case SequenceDefinition sequence -> new SequenceTable(schema, sequence);
             case ViewDefinition view -> {
                 List<Column> columns =

@@ -10,6 +10,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.plan.ComputedIndex;
+import io.capstan.sql.plan.Hierarchy;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
@@ -26,6 +27,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// column, its row id.
 ///
 /// The value of an index entry is the key of its row, without the storage id.
-public final class StoredTable implements BaseTable, ComputedIndex.Owner {
+public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierarchy.Owner {
     private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
 
     private final String schema;
@@ -52,10 +54,35 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
     private final BitSet allColumns = new BitSet();
     private final int[] keyPositions;
     private @Nullable SqlTransaction past;
+    private final @Nullable CatalogNamespace names;
+    private final @Nullable TableTree tree;
+    private @Nullable StoredTable withDescendants;
 
     /// Without the indexes on expressions and the partial ones.
     public StoredTable(String schema, TableDefinition definition) {
-        this(schema, definition, definition.lastColumnNumber(), null);
+        this(schema, definition, definition.lastColumnNumber(), null, null);
+    }
+
+    /// The table together with its descendants.
+    private StoredTable(StoredTable alone, CatalogNamespace names) {
+        this.names = names;
+        schema = alone.schema;
+        past = alone.past;
+        definition = alone.definition;
+        format = alone.format;
+        columns.addAll(alone.columns.subList(0, definition.columns().size()));
+        keyPositions = new int[] {columns.size(), columns.size() + 1};
+        columns.addAll(List.of(Column.TABLEOID, Column.CTID));
+        indexes.add(
+                new Index(
+                        ROW_ID.name(),
+                        Arrays.stream(keyPositions)
+                                .mapToObj(position -> new Index.Part(position, false, false))
+                                .toList(),
+                        true,
+                        true,
+                        false));
+        tree = new TableTree(this, names);
     }
 
     /// Hides the columns after `lastVisibleNumber`. `functions` binds the expressions of indexes.
@@ -63,7 +90,10 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
             String schema,
             TableDefinition definition,
             int lastVisibleNumber,
-            @Nullable Namespace functions) {
+            @Nullable Namespace functions,
+            @Nullable CatalogNamespace names) {
+        this.names = names;
+        this.tree = null;
         this.schema = schema;
         this.definition = definition;
         this.format =
@@ -85,6 +115,7 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
             if (index.isSimple()) addIndex(index);
             else if (functions != null) addComputedIndex(index, functions);
         }
+        computedIndexes.add(RowLocations.INDEX);
         allColumns.set(0, columns.size());
         keyPositions = indexes.getFirst().parts().stream().mapToInt(Index.Part::column).toArray();
     }
@@ -193,11 +224,52 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner {
 
     @Override
     public boolean covers(Index index, BitSet wanted) {
-        return !index.primary() && new IndexEntries(this, index).have(wanted);
+        return !index.primary()
+                && !index.equals(RowLocations.INDEX.index())
+                && new IndexEntries(this, index).have(wanted);
+    }
+
+    @Override
+    public StoredTable withDescendants() {
+        if (names == null
+                || tree != null
+                || (!definition.isPartitioned() && names.catalog().children(oid()).isEmpty()))
+            return this;
+        if (withDescendants == null) withDescendants = new StoredTable(this, names);
+        return withDescendants;
+    }
+
+    @Override
+    public boolean hasDescendants() {
+        return tree != null;
+    }
+
+    /// Only if it [has descendants][#hasDescendants].
+    public TableTree tree() {
+        return Objects.requireNonNull(tree);
+    }
+
+    @Override
+    public Hierarchy hierarchy() {
+        return tree().hierarchy();
+    }
+
+    @Override
+    public Bytes tidOf(@Nullable Object[] primaryKey) {
+        return new RowLocations(this).ofKey(primaryKey);
+    }
+
+    @Override
+    public List<Integer> identifyingColumns() {
+        return definition
+                .primaryKey()
+                .map(key -> key.columns().stream().map(definition::position).toList())
+                .orElseGet(BaseTable.super::identifyingColumns);
     }
 
     @Override
     public TableReader reader(StatementContext context) {
+        if (tree != null) return tree.reader(context);
         return new StoredTableReader(
                 this,
                 (past == null ? ((TableContext) context).transaction() : past).rows(definition),

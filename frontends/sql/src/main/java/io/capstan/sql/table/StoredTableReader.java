@@ -155,7 +155,13 @@ record StoredTableReader(
             Index index, List<Object[]> keys, BitSet columns) {
         if (table.covers(index, columns)) return lookUpEntries(index, keys, columns);
         List<Bytes> rowKeys =
-                index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys);
+                index.equals(RowLocations.INDEX.index())
+                        ? keys.stream()
+                                .map(tid -> new RowLocations(table).keyOf((Bytes) tid[0]))
+                                .toList()
+                        : index.primary()
+                                ? encode(keys)
+                                : findRowKeys(table.keyFormat(index), keys);
         return decode(rowKeys, readPossible(rowKeys, this::fetch), columns);
     }
 
@@ -202,7 +208,10 @@ record StoredTableReader(
 
     @Override
     public List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock) {
-        List<Bytes> keys = encode(primaryKeys);
+        return lockKeys(encode(primaryKeys), lock);
+    }
+
+    List<@Nullable Object @Nullable []> lockKeys(List<Bytes> keys, RowLock lock) {
         try {
             List<@Nullable Bytes> values =
                     readPossible(keys, possible -> store.lock(possible, lock));

@@ -2,6 +2,7 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
@@ -29,7 +30,8 @@ public interface TableContext extends StatementContext {
     default void useRows(List<Relation> relations) {
         for (Relation relation : relations) {
             if (relation instanceof StoredTable table && !table.isOfThePast())
-                transaction().useRows(table.definition());
+                for (TableDefinition each : names().catalog().withDescendants(table.definition()))
+                    transaction().useRows(each);
         }
     }
 }

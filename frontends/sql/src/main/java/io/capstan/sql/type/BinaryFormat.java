@@ -57,6 +57,7 @@ public final class BinaryFormat {
             case TEXT, VARCHAR, BPCHAR, NAME, JSON, PG_NODE_TREE, ACLITEM, VOID, TRIGGER, UNKNOWN ->
                     out.raw(Bytes.utf8((String) value));
             case CHAR -> out.u8(SingleBytes.toByte((String) value) & 0xff);
+            case TID -> out.raw(Tids.toBinary((Bytes) value, context));
             case BYTEA -> out.raw((Bytes) value);
             case INTERVAL -> writeInterval(out, (Interval) value);
             case UUID ->
@@ -97,6 +98,7 @@ public final class BinaryFormat {
                     UNKNOWN ->
                     readText(in, type, context);
             case CHAR -> SingleBytes.of((byte) in.u8());
+            case TID -> Tids.fromBinary(in, context);
             case BYTEA -> readBytes(in);
             case INTERVAL -> readInterval(in);
             case UUID -> new UUID(in.i64(), in.i64());

@@ -40,6 +40,7 @@ public record SqlType(
     public static final SqlType JSON = of(TypeKind.JSON);
     public static final SqlType JSONB = of(TypeKind.JSONB);
     public static final SqlType OID = of(TypeKind.OID);
+    public static final SqlType TID = of(TypeKind.TID);
     public static final SqlType XID = of(TypeKind.XID);
     public static final SqlType REGCLASS = of(TypeKind.REGCLASS);
     public static final SqlType REGTYPE = of(TypeKind.REGTYPE);

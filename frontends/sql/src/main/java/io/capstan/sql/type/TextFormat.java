@@ -46,6 +46,7 @@ public final class TextFormat {
                     (String) value;
             case NUMERIC -> Numerics.format((Number) value);
             case FLOAT4, FLOAT8 -> Floats.format((Number) value);
+            case TID -> Tids.format((Bytes) value, context);
             case BYTEA -> "\\x" + ((Bytes) value).hex();
             case DATE -> DateTimeText.date((Long) value);
             case TIME -> DateTimeText.time((Long) value);
@@ -90,6 +91,7 @@ public final class TextFormat {
                     throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "cannot accept a value of type trigger");
+            case TID -> Tids.parse(text, context);
             case BYTEA -> ByteaText.parse(text);
             case DATE -> dateTime(text, "date", context).date();
             case TIME -> dateTime(text, "time", context).time();

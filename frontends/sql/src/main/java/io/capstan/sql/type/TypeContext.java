@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Optional;
 
 /// What conversions of values need from the session.
 public interface TypeContext {
@@ -47,6 +48,11 @@ public interface TypeContext {
     /// The text of a `regclass`, `regproc`, `regnamespace` or `regrole`: the object's name, or the
     /// number if there is no such object.
     String objectName(TypeKind kind, long oid);
+
+    /// Empty outside a session.
+    default Optional<Tids.Printed> printedTids() {
+        return Optional.empty();
+    }
 
     /// The reverse of [#objectName]. Throws if there is no such object.
     long objectId(TypeKind kind, String name);

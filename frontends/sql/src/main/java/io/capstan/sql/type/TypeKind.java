@@ -27,6 +27,7 @@ public enum TypeKind {
     JSON(114, 199, "json", -1, 'U', Representation.STRING),
     JSONB(3802, 3807, "jsonb", -1, 'U', Representation.JSON),
     OID(26, 1028, "oid", 4, 'N', Representation.LONG),
+    TID(27, 1010, "tid", 6, 'U', Representation.BYTES),
     XID(28, 1011, "xid", 4, 'U', Representation.LONG),
     REGCLASS(2205, 2210, "regclass", 4, 'N', Representation.LONG),
     REGTYPE(2206, 2211, "regtype", 4, 'N', Representation.LONG),

@@ -31,6 +31,19 @@ class SystemTimeTest {
     }
 
     @Test
+    void thePastOfAPartitionedTableIsThatOfItsPartitions() {
+        db.execute(
+                "create table p (a int) partition by list (a); create table p1 partition of p default");
+        db.execute("insert into p values (1)");
+        db.execute("select pg_sleep(0.003)");
+        String time = db.rows("select now()").getFirst();
+        db.execute("select pg_sleep(0.003); update p set a = 2");
+
+        assertThat(db.rows("select a from p as of system time '" + time + "'"))
+                .containsExactly("1");
+    }
+
+    @Test
     void thePastCanBeComparedWithThePresent() {
         assertThat(db.rows("select id from t" + then + "except select id from t"))
                 .containsExactly("2");

@@ -17,6 +17,8 @@ import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.notification.Inbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private static final Version NEVER_WRITTEN = new Version(0, null, null);
 
     final MemoryLocks locks = new MemoryLocks(this);
+    private int clusterVersion = Integer.MAX_VALUE;
     private final MemoryShards shards = new MemoryShards(this);
     private final Map<String, Content> keyspaces = new TreeMap<>();
     private final Map<String, TablePolicy> policies = new TreeMap<>();
@@ -114,7 +117,15 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
-    public void require(Feature feature, String what) {}
+    public void require(Feature feature, String what) {
+        if (feature.since() > clusterVersion)
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, what + " needs a newer cluster version");
+    }
+
+    public void setClusterVersion(int version) {
+        clusterVersion = version;
+    }
 
     @Override
     public ProtocolRegistry protocols() {

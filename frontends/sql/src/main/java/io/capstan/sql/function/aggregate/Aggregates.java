@@ -56,6 +56,7 @@ public final class Aggregates {
                         "oid",
                         "text",
                         "bpchar",
+                        "tid",
                         "date",
                         "time",
                         "timestamp",

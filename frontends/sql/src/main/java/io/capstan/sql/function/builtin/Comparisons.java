@@ -21,6 +21,7 @@ final class Comparisons {
                     "bpchar",
                     "char",
                     "bytea",
+                    "tid",
                     "date",
                     "time",
                     "timestamp",

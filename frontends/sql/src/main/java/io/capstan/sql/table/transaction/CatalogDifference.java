@@ -1,14 +1,18 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableTraits;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +53,13 @@ final class CatalogDifference {
             SqlCatalog edited,
             Set<Integer> onlineOids) {
         SqlCatalog after = withVersions(before, edited, database.versionAfter(before), onlineOids);
+        for (TableDefinition table : edited.tables()) {
+            if (needsTraits(table) && !table.equals(before.entry(table.oid()).orElse(null)))
+                database.store()
+                        .require(
+                                Feature.TABLE_TRAITS,
+                                "this definition of table \"" + table.name() + "\"");
+        }
         var difference =
                 new CatalogDifference(before, after, database.keyspace(), transaction, onlineOids);
         before.entries().forEach(difference::removeUnused);
@@ -56,6 +67,13 @@ final class CatalogDifference {
         transaction.put(
                 database.keyspace(), StorageKeys.CATALOG_VERSION, Bytes.ofLong(after.version()));
         return after;
+    }
+
+    private static boolean needsTraits(TableDefinition table) {
+        return !table.traits().equals(TableTraits.NONE)
+                || table.allIndexes().stream().anyMatch(IndexDefinition::isCheckedLater)
+                || table.columns().stream()
+                        .anyMatch(column -> column.type().kind() == TypeKind.TID);
     }
 
     private static SqlCatalog withVersions(

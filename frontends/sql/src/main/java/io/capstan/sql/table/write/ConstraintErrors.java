@@ -52,6 +52,14 @@ record ConstraintErrors(StoredTable table, TypeContext context) {
                 .withConstraint(check.name());
     }
 
+    SqlException outsidePartition(@Nullable Object[] row) {
+        return error(
+                        SqlState.CHECK_VIOLATION,
+                        "new row for relation \"%s\" violates partition constraint",
+                        table.name())
+                .withDetail(failingRow(row));
+    }
+
     SqlException existingRowFails(CheckConstraint check) {
         return error(
                         SqlState.CHECK_VIOLATION,
@@ -101,7 +109,7 @@ record ConstraintErrors(StoredTable table, TypeContext context) {
                         SqlState.FOREIGN_KEY_VIOLATION,
                         "update or delete on table \"%s\" violates foreign key constraint \"%s\" on"
                                 + " table \"%s\"",
-                        link.parent().name(),
+                        link.holder().name(),
                         link.key().name(),
                         table.name())
                 .withDetail(

@@ -65,7 +65,7 @@ public final class DeferrableKeys {
         var errors =
                 new ConstraintErrors(context.writable(link.child()).stored(), context.functions());
         throw errors.duplicate(
-                link.deferrableIndex(), errors.describeValues(link.key().columns(), key));
+                link.referencedIndex(), errors.describeValues(link.key().columns(), key));
     }
 
     /// The keys of at least two rows with these values, if there are so many.

@@ -31,7 +31,12 @@ final class ForeignKeyChecks {
     void rowChanged(WritableTable table, RowChange change) {
         if (change.before() != null) context.rowChanged(table.stored(), change.before());
         for (TableLink link : table.enforcedChildren())
-            parentChanged(link, change.before(), change.after());
+            parentChanged(
+                    link,
+                    change.before(),
+                    change.movedAs() != null && link.parent().isPartitioned()
+                            ? change.movedAs()
+                            : change.after());
         for (TableLink link : table.enforcedParents())
             childChanged(link, change.before(), change.after());
         for (TableLink link : table.deferrableKeys())
@@ -89,7 +94,7 @@ final class ForeignKeyChecks {
         if (after == null) return;
         @Nullable Object[] key = link.keyOfChild(after);
         if (before != null && link.isSameKey(link.keyOfChild(before), key)) return;
-        if (DeferrableKeys.mustBeUnique(link.deferrableIndex(), key))
+        if (DeferrableKeys.mustBeUnique(link.referencedIndex(), key))
             add(link, KeyCheck.Cause.KEY_WRITTEN, key);
     }
 

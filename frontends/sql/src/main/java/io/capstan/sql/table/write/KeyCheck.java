@@ -77,16 +77,17 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
             if (check.cause != Cause.CHILD_WRITTEN && !check.hasChildren(context)) continue;
             if (check.cause == Cause.RESTRICTED_PARENT_REMOVED)
                 throw check.link.stillReferenced(check.key, context);
+            TableLink link = check.link.holding(check.key, context);
+            context.transaction().dependOnLocks(link.holder());
             needingParent
-                    .computeIfAbsent(
-                            check.link.parent().storage().keyspace(), _ -> new ArrayList<>())
-                    .add(check);
+                    .computeIfAbsent(link.holder().storage().keyspace(), _ -> new ArrayList<>())
+                    .add(new KeyCheck(link, check.cause, check.key));
         }
         needingParent.values().forEach(group -> lockParents(group, context));
     }
 
     private static void lockParents(List<KeyCheck> checks, WriteContext context) {
-        RowStore parents = context.transaction().rows(checks.getFirst().link.parent());
+        RowStore parents = context.transaction().rows(checks.getFirst().link.holder());
         List<Bytes> entries =
                 checks.stream().map(check -> check.link.parentEntry(check.key)).toList();
         Iterator<@Nullable Bytes> found = parents.lock(entries, SHARED).iterator();

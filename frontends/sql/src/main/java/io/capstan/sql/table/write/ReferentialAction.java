@@ -5,6 +5,7 @@ import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.table.MemberTable;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.type.CastContext;
@@ -39,10 +40,34 @@ record ReferentialAction(
                     for (@Nullable Object[] row :
                             lockChildren(child.stored(), rows, entries, context))
                         changes.add(change(row, writer.rules(), context.functions()));
-                    writer.apply(changes);
+                    if (!moveAll(changes, writer, context)) writer.apply(changes);
                     writer.endBatch();
                 });
         context.writes().flush();
+    }
+
+    /// Writes through the topmost partitioned table if a row leaves its partition, and says so.
+    private boolean moveAll(List<RowChange> changes, TableWriter writer, WriteContext context) {
+        if (link.child().traits().of(link.key().oid()).parentOid() == 0
+                || changes.stream()
+                        .allMatch(change ->
+                                change.after() == null
+                                        || writer.rules().fitsPartition(change.after())))
+            return false;
+        WritableTable root =
+                context.writable(context.names().catalog().ancestors(link.child()).getLast())
+                        .withDescendants();
+        MemberTable member = root.stored().tree().member(link.child().oid());
+        context.writes()
+                .writer(root)
+                .apply(
+                        changes.stream()
+                                .map(change ->
+                                        new RowChange(
+                                                member.up(Objects.requireNonNull(change.before())),
+                                                member.up(Objects.requireNonNull(change.after()))))
+                                .toList());
+        return true;
     }
 
     private List<@Nullable Object[]> lockChildren(

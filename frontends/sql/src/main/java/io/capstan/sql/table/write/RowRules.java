@@ -85,6 +85,12 @@ public final class RowRules {
         for (WritableTable.Check check : table.checks()) {
             if (violates(check, row)) throw violations().failedCheck(check.definition(), row);
         }
+        if (!fitsPartition(row)) throw violations().outsidePartition(row);
+    }
+
+    /// Whether the row may be in the table, if that is a partition.
+    public boolean fitsPartition(@Nullable Object[] row) {
+        return table.partitionConstraint().holds(row, execution);
     }
 
     boolean violates(WritableTable.Check check, @Nullable Object[] row) {

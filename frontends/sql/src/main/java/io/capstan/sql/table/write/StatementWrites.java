@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementWrites {
     private final WriteContext context;
     private final Map<Integer, TableWriter> writers = new LinkedHashMap<>();
+    private final Map<Integer, TableWriter> trees = new LinkedHashMap<>();
     private final List<TableLoad> loads = new ArrayList<>();
     private final ForeignKeyChecks foreignKeys;
     private boolean writesOutsideTransaction;
@@ -24,6 +25,8 @@ public final class StatementWrites {
     }
 
     public TableWriter writer(WritableTable table) {
+        if (table.stored().hasDescendants())
+            return trees.computeIfAbsent(table.definition().oid(), _ -> open(table));
         return writers.computeIfAbsent(table.definition().oid(), _ -> open(table));
     }
 
@@ -31,7 +34,7 @@ public final class StatementWrites {
     /// nothing else to the table.
     public Consumer<List<@Nullable Object[]>> inserter(WritableTable table, boolean large) {
         TableDefinition definition = table.definition();
-        if (!large) return writer(table)::insert;
+        if (!large || table.stored().hasDescendants()) return writer(table)::insert;
         context.transaction().dependOn(definition);
         BulkLoad target =
                 context.transaction().load(definition, definition.storageIds()).orElse(null);
@@ -66,6 +69,8 @@ public final class StatementWrites {
                 new WriteBuffer(
                         context.memory(),
                         context.transaction().writeTarget(definition, definition.storageIds()));
+        if (table.stored().hasDescendants())
+            return new TreeWriter(table, buffer, foreignKeys, context);
         return new TableWriter(
                 table, new RowRules(table, context), buffer, foreignKeys, context.statistics());
     }
@@ -81,5 +86,6 @@ public final class StatementWrites {
         loads.clear();
         writers.values().forEach(TableWriter::flush);
         writers.clear();
+        trees.clear();
     }
 }

@@ -132,7 +132,19 @@ public final class TableBuilder {
     public void validateForeignKey(ForeignKey key) {
         var link = new TableLink(context.names().catalog(), table.definition(), key);
         new RowBatches(table.stored().scanAll(context), context.functions())
-                .forEach(batch -> requireParents(link, batch));
+                .forEach(batch ->
+                        link.<@Nullable Object[]>byHolder(batch, row -> row, context)
+                                .forEach(this::requireParents));
+    }
+
+    /// Whether all rows may be in the table, which is a partition.
+    public boolean fitsPartition() {
+        RowCursor rows = table.stored().scanAll(context);
+        for (var row = rows.next(); row != null; row = rows.next()) {
+            context.functions().checkInterrupt();
+            if (!rules.fitsPartition(row)) return false;
+        }
+        return true;
     }
 
     private void requireParents(TableLink link, List<@Nullable Object[]> children) {
@@ -143,7 +155,7 @@ public final class TableBuilder {
         }
         Iterator<@Nullable Bytes> parents =
                 context.transaction()
-                        .rows(link.parent())
+                        .rows(link.holder())
                         .getAll(List.copyOf(keys.keySet()))
                         .iterator();
         for (@Nullable Object[] key : keys.values()) {

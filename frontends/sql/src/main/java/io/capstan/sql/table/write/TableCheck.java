@@ -86,7 +86,9 @@ public final class TableCheck {
         }
         rows.forEach(this::checkValues);
         checkEntries(rows);
-        for (TableLink link : table.parents()) if (link.key().validated()) checkParents(link, rows);
+        for (TableLink link : table.parents())
+            if (link.key().validated())
+                link.byHolder(rows, KeyedRow::values, context).forEach(this::checkParents);
     }
 
     /// Null if the bytes are no row of the table, or not the one with this key.
@@ -194,11 +196,11 @@ public final class TableCheck {
 
     /// Reads the parents' rows, because their entries may have outlived them.
     private Set<Bytes> withParentRow(TableLink link, List<Bytes> entries) {
-        StoredTable parent = context.writable(link.parent()).stored();
-        RowStore parents = context.transaction().rows(link.parent());
+        StoredTable parent = context.writable(link.holder()).stored();
+        RowStore parents = context.transaction().rows(link.holder());
         List<Bytes> keys = new ArrayList<>();
         // The hidden copy of a primary key has the same bytes after its storage id.
-        if (TableDamage.parentIndex(link).isPrimary())
+        if (link.referencedIndex().isPrimary())
             for (Bytes entry : entries)
                 keys.add(parent.rowKey(entry.slice(StorageKeys.PREFIX_BYTES, entry.length())));
         else
@@ -211,9 +213,9 @@ public final class TableCheck {
     }
 
     private void addEntries(TableLink link, List<Bytes> keys, Set<Bytes> found) {
-        StoredTable parent = context.writable(link.parent()).stored();
+        StoredTable parent = context.writable(link.holder()).stored();
         Iterator<@Nullable Bytes> values =
-                context.transaction().rows(link.parent()).getAll(keys).iterator();
+                context.transaction().rows(link.holder()).getAll(keys).iterator();
         for (Bytes key : keys) {
             Bytes value = values.next();
             try {

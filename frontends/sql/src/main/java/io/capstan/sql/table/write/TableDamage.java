@@ -91,7 +91,7 @@ public final class TableDamage {
 
     /// A parent without a primary key of these columns is found only through its index.
     void missingParent(TableLink link, KeyedRow row) {
-        IndexDefinition index = parentIndex(link);
+        IndexDefinition index = link.referencedIndex();
         add(
                 new Place(link.key().name(), Kind.MISSING_PARENT),
                 1,
@@ -103,13 +103,6 @@ public final class TableDamage {
                         + "add the parents to "
                         + link.parent().name()
                         + ", or change or delete these rows");
-    }
-
-    static IndexDefinition parentIndex(TableLink link) {
-        return link.parent().indexes().stream()
-                .filter(index -> index.oid() == link.key().parentIndexOid())
-                .findFirst()
-                .orElseThrow();
     }
 
     private void add(Place place, long count, Supplier<@Nullable String> example, String advice) {

@@ -3,17 +3,23 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.partition.PartitionMap;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.type.ValueEncoding;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +29,24 @@ final class TableLink {
     private final ForeignKey key;
     private final TableDefinition child;
     private final TableDefinition parent;
+    private final SqlCatalog catalog;
+
+    /// The table that has the parents' rows and entries: the parent, or one of its partitions.
+    private final TableDefinition holder;
+
+    private final List<Integer> holderColumns;
+    private final Map<Integer, TableLink> partitions = new LinkedHashMap<>();
     private final KeyFormat childIndex;
     private final KeyFormat parentIndex;
 
     TableLink(SqlCatalog catalog, TableDefinition child, ForeignKey key) {
+        this(catalog, child, key, catalog.table(key.parentOid()));
+    }
+
+    private TableLink(
+            SqlCatalog catalog, TableDefinition child, ForeignKey key, TableDefinition holder) {
+        this.catalog = catalog;
+        this.holder = holder;
         this.key = key;
         this.child = child;
         this.parent = catalog.table(key.parentOid());
@@ -36,22 +56,90 @@ final class TableLink {
                         index ->
                                 index.kind() == IndexDefinition.Kind.REFERENCING
                                         && index.columns().equals(key.columns()));
-        boolean toPrimaryKey =
-                parent.primaryKey()
-                        .filter(index -> index.oid() == key.parentIndexOid())
-                        .isPresent();
+        holderColumns =
+                key.parentColumns().stream()
+                        .map(number ->
+                                holder.column(catalog.table(key.parentOid()).column(number).name())
+                                        .orElseThrow()
+                                        .number())
+                        .toList();
+        Predicate<IndexDefinition> referenced =
+                index -> catalog.withAncestors(holder, index.oid()).contains(key.parentIndexOid());
+        boolean toPrimaryKey = holder.primaryKey().filter(referenced).isPresent();
         parentIndex =
                 find(
-                        parent,
-                        index ->
-                                toPrimaryKey
-                                        ? index.kind() == IndexDefinition.Kind.REFERENCED
-                                        : index.oid() == key.parentIndexOid());
+                        holder,
+                        toPrimaryKey
+                                ? index -> index.kind() == IndexDefinition.Kind.REFERENCED
+                                : referenced);
+    }
+
+    /// The link as it concerns the rows of the parent, or of one of its partitions.
+    TableLink in(TableDefinition table) {
+        return table.oid() == holder.oid()
+                ? this
+                : partitions.computeIfAbsent(
+                        table.oid(), _ -> new TableLink(catalog, child, key, table));
+    }
+
+    /// The link to the partition that would have a parent with this key. A unique key includes all
+    /// columns that choose it. Without such a partition, the entry is sought where none ever is.
+    TableLink holding(@Nullable Object[] values, WriteContext context) {
+        TableDefinition table = holder;
+        for (PartitionKey partitionKey = table.traits().key();
+                partitionKey != null;
+                partitionKey = table.traits().key()) {
+            List<@Nullable Object> ordered = new ArrayList<>();
+            for (IndexDefinition.Part part : partitionKey.parts())
+                ordered.add(
+                        values[
+                                key.parentColumns()
+                                        .indexOf(
+                                                parent.column(table.column(part.column()).name())
+                                                        .orElseThrow()
+                                                        .number())]);
+            PartitionMap map = context.names().partitions(table);
+            int found = map.find(ordered);
+            if (found < 0) return this;
+            table = map.partitions().get(found);
+        }
+        return table.oid() == holder.oid()
+                ? this
+                : (catalog.equals(context.names().catalog())
+                                ? this
+                                : new TableLink(context.names().catalog(), child, key))
+                        .in(table);
+    }
+
+    /// Groups child rows by the link to the partition of their parents.
+    <T> Map<TableLink, List<T>> byHolder(
+            List<T> rows, Function<T, @Nullable Object[]> values, WriteContext context) {
+        Map<TableLink, List<T>> groups = new LinkedHashMap<>();
+        for (T row : rows)
+            groups.computeIfAbsent(
+                            holding(keyOfChild(values.apply(row)), context), _ -> new ArrayList<>())
+                    .add(row);
+        return groups;
+    }
+
+    IndexDefinition referencedIndex() {
+        return holder.indexes().stream()
+                .filter(index ->
+                        catalog.withAncestors(holder, index.oid()).contains(key.parentIndexOid()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    TableDefinition holder() {
+        return holder;
     }
 
     /// A deferrable key, as a link of its table to itself: each row is the only child of its key.
     /// So its checks wait, and follow SET CONSTRAINTS, in the same way as those of foreign keys.
-    TableLink(TableDefinition table, IndexDefinition index) {
+    TableLink(SqlCatalog catalog, TableDefinition table, IndexDefinition index) {
+        this.catalog = catalog;
+        holder = table;
+        holderColumns = index.columns();
         ForeignKey.Timing timing =
                 table.traits().of(index.oid()).initiallyDeferred()
                         ? ForeignKey.Timing.INITIALLY_DEFERRED
@@ -73,13 +161,6 @@ final class TableLink {
         parent = table;
         childIndex = KeyFormat.of(table, index);
         parentIndex = childIndex;
-    }
-
-    IndexDefinition deferrableIndex() {
-        return child.allIndexes().stream()
-                .filter(index -> index.oid() == key.parentIndexOid())
-                .findFirst()
-                .orElseThrow();
     }
 
     private static KeyFormat find(TableDefinition table, Predicate<IndexDefinition> wanted) {
@@ -104,14 +185,14 @@ final class TableLink {
     }
 
     @Nullable Object[] keyOfParent(@Nullable Object[] row) {
-        return valuesOf(parent, key.parentColumns(), row);
+        return valuesOf(holder, holderColumns, row);
     }
 
     /// The entry that exists for as long as a parent has this key.
     Bytes parentEntry(@Nullable Object[] values) {
         @Nullable Object[] ordered = new Object[values.length];
         for (int i = 0; i < ordered.length; i++)
-            ordered[i] = values[key.parentColumns().indexOf(parentIndex.parts().get(i).column())];
+            ordered[i] = values[holderColumns.indexOf(parentIndex.parts().get(i).column())];
         return parentIndex.key(ordered);
     }
 

@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts, updates and deletes the rows of one table for one statement.
-public final class TableWriter {
+public sealed class TableWriter permits TreeWriter {
     private record KeyedChange(@Nullable KeyedRow before, @Nullable KeyedRow after) {
         boolean keepsKey() {
             return before != null && after != null && before.key().equals(after.key());
@@ -84,6 +84,9 @@ public final class TableWriter {
             if (change.after() != null) add(change.after(), change.before());
             addedRows += change.before() == null ? 1 : change.after() == null ? -1 : 0;
         }
+        for (RowChange change : changes)
+            if (change.before() != null && change.movedAs() != null)
+                buffer.recordMove(stored.keyOf(change.before()));
         for (RowChange change : changes) foreignKeys.rowChanged(table, change);
         statistics.rowsChanged(table.definition(), changes.size(), addedRows);
     }
@@ -143,6 +146,9 @@ public final class TableWriter {
         return null;
     }
 
+    /// ON CONFLICT must not move a row to another partition.
+    public void requireInPlace(@Nullable Object[] before, @Nullable Object[] after) {}
+
     /// Validates new rows, and leaves out those that have a duplicate in the snapshot. It takes no
     /// locks, so transactions that skip the same row do not wait for each other.
     public List<@Nullable Object[]> withoutVisibleDuplicates(
@@ -173,6 +179,23 @@ public final class TableWriter {
                 i < rows.size();
                 i = duplicates.nextClearBit(i + 1)) remaining.add(rows.get(i));
         return remaining;
+    }
+
+    /// The locked row with this key.
+    @Nullable Object[] current(Bytes key) {
+        return stored.decode(key, Objects.requireNonNull(buffer.current(key)));
+    }
+
+    void lockAll(List<Bytes> keys) {
+        buffer.lock(keys);
+    }
+
+    boolean hasWritten(Bytes key) {
+        return buffer.isWritten(key);
+    }
+
+    void lookUpKeys(List<Bytes> keys) {
+        buffer.lookUp(keys);
     }
 
     void flush() {

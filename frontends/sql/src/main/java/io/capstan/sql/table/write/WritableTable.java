@@ -28,6 +28,7 @@ public final class WritableTable {
     /// A CHECK constraint that can be evaluated.
     record Check(CheckConstraint definition, RowExpression condition) {}
 
+    private final CatalogNamespace names;
     private final StoredTable stored;
     private final List<@Nullable RowExpression> defaults = new ArrayList<>();
     private final List<Check> checks;
@@ -36,10 +37,20 @@ public final class WritableTable {
     private final List<TableLink> enforcedParents;
     private final List<TableLink> enforcedChildren;
     private final List<TableLink> deferrableKeys;
+    private final PartitionConstraint partitionConstraint;
     private final BoundStatement expressions;
 
+    private @Nullable WritableTable withDescendants;
+    private @Nullable PartitionRouting routing;
+
     public WritableTable(CatalogNamespace names, TableDefinition table) {
-        stored = (StoredTable) names.relation(table);
+        this(names, (StoredTable) names.relation(table));
+    }
+
+    private WritableTable(CatalogNamespace names, StoredTable stored) {
+        this.names = names;
+        this.stored = stored;
+        TableDefinition table = stored.definition();
         StatementBinder binder = StatementBinder.forDefinitions(names);
         RowScope scope = binder.scope(table.name(), stored.columns());
         try {
@@ -63,11 +74,12 @@ public final class WritableTable {
         } catch (SqlException error) {
             throw error.withoutPosition();
         }
+        partitionConstraint = new PartitionConstraint(names, table, scope);
         expressions = binder.finish();
         deferrableKeys =
                 table.allIndexes().stream()
                         .filter(index -> index.isDeferrable() && !index.isExclusion())
-                        .map(index -> new TableLink(table, index))
+                        .map(index -> new TableLink(names.catalog(), table, index))
                         .toList();
         SqlCatalog catalog = names.catalog();
         parents =
@@ -77,9 +89,9 @@ public final class WritableTable {
         enforcedParents =
                 parents.stream().filter(link -> catalog.enforces(table.oid(), link.key())).toList();
         enforcedChildren =
-                catalog.referencesTo(table.oid()).stream()
+                catalog.referencesToRowsOf(table).stream()
                         .filter(found -> catalog.enforces(table.oid(), found.key()))
-                        .map(found -> new TableLink(catalog, found.child(), found.key()))
+                        .map(found -> new TableLink(catalog, found.child(), found.key()).in(table))
                         .toList();
     }
 
@@ -100,6 +112,24 @@ public final class WritableTable {
                             target,
                             Clause.GENERATED_COLUMN);
         };
+    }
+
+    /// The table together with its partitions or children, which a [TreeWriter] writes.
+    public WritableTable withDescendants() {
+        if (stored.withDescendants().equals(stored)) return this;
+        if (withDescendants == null)
+            withDescendants = new WritableTable(names, stored.withDescendants());
+        return withDescendants;
+    }
+
+    /// The table as ONLY means it.
+    public WritableTable alone() {
+        return stored.hasDescendants() ? new WritableTable(names, definition()) : this;
+    }
+
+    PartitionRouting routing() {
+        if (routing == null) routing = new PartitionRouting(names, stored);
+        return routing;
     }
 
     public StoredTable stored() {
@@ -133,6 +163,10 @@ public final class WritableTable {
 
     List<BoundIndex> indexes() {
         return indexes;
+    }
+
+    PartitionConstraint partitionConstraint() {
+        return partitionConstraint;
     }
 
     List<TableLink> deferrableKeys() {

@@ -1,0 +1,44 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SystemColumn;
+import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+
+/// The columns `tableoid` and `ctid` of a stored table, which `*` leaves out.
+final class SystemColumns {
+    private SystemColumns() {}
+
+    /// `values` has one for each column of the table, the hidden ones included.
+    static List<NamedValue> of(BaseTable table, List<? extends Expression> values) {
+        Index primary = table.primaryIndex().orElse(null);
+        if (primary == null) return List.of();
+        List<Expression> key =
+                primary.parts().stream()
+                        .<Expression>map(part -> values.get(part.column()))
+                        .toList();
+        if (table.hasDescendants())
+            return List.of(
+                    named(Column.TABLEOID, key.getFirst(), table),
+                    named(Column.CTID, key.getLast(), table));
+        return List.of(
+                named(
+                        Column.TABLEOID,
+                        new SystemColumn(
+                                Column.TABLEOID.name(), SqlType.OID, key, _ -> (long) table.oid()),
+                        table),
+                named(
+                        Column.CTID,
+                        new SystemColumn(Column.CTID.name(), SqlType.TID, key, table::tidOf),
+                        table));
+    }
+
+    private static NamedValue named(Column column, Expression value, BaseTable table) {
+        return new NamedValue(
+                column.name(), value, SqlException.NO_POSITION, table.oid(), column.number());
+    }
+}

@@ -1,0 +1,26 @@
+package io.capstan.sql.expression;
+
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// `ctid` or `tableoid`, computed from the primary key of a row. It is NULL where an outer join has
+/// found no row.
+public record SystemColumn(
+        String sql,
+        SqlType type,
+        List<Expression> operands,
+        Function<@Nullable Object[], Object> ofKey)
+        implements Expression {
+    @Override
+    public @Nullable Object evaluate(Execution execution) {
+        @Nullable Object[] key = Expressions.evaluate(operands, execution);
+        return key[0] == null ? null : ofKey.apply(key);
+    }
+
+    @Override
+    public Object attributes() {
+        return sql;
+    }
+}

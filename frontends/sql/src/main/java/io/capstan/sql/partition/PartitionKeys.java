@@ -1,0 +1,58 @@
+package io.capstan.sql.partition;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The key of a partitioned table, bound to the rows of a table with the same column names: the
+/// table itself, one above it, or one below it.
+public record PartitionKeys(TableDefinition table, List<RowExpression> parts) {
+    public static PartitionKeys bind(TableDefinition table, RowScope scope) {
+        return new PartitionKeys(
+                table,
+                texts(table).stream()
+                        .map(sql -> scope.value(Parser.parseExpression(sql), Clause.PARTITION_KEY))
+                        .toList());
+    }
+
+    /// Bound to the table's own columns.
+    public static PartitionKeys bind(TableDefinition table, Namespace names) {
+        List<Column> columns =
+                table.columns().stream()
+                        .map(column -> new Column(column.name(), column.type(), column.number()))
+                        .toList();
+        return bind(table, StatementBinder.forDefinitions(names).scope(table.name(), columns));
+    }
+
+    /// Each part as SQL.
+    public static List<String> texts(TableDefinition table) {
+        return Objects.requireNonNull(table.traits().key()).parts().stream()
+                .map(part ->
+                        part.expression() == null
+                                ? Identifiers.quote(table.column(part.column()).name())
+                                : part.expression().sql())
+                .toList();
+    }
+
+    public List<SqlType> types() {
+        return parts.stream().map(RowExpression::type).toList();
+    }
+
+    public List<@Nullable Object> of(@Nullable Object[] row, Execution execution) {
+        List<@Nullable Object> key = new ArrayList<>(parts.size());
+        for (RowExpression part : parts) key.add(part.evaluate(execution, row));
+        return key;
+    }
+}

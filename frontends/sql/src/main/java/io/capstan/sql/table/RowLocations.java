@@ -1,0 +1,70 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.plan.ComputedIndex;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.Tids;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Converts between the keys of a table's rows and their [`ctid`][Tids]. A row keeps its `ctid` for
+/// as long as it keeps its primary key.
+public record RowLocations(StoredTable table) {
+    /// Lets the planner find a row by its `ctid` as by a unique key.
+    static final ComputedIndex INDEX =
+            new ComputedIndex(
+                    new Index(
+                            "row location",
+                            List.of(new Index.Part(-1, false, false)),
+                            false,
+                            true,
+                            false),
+                    List.of(
+                            new SlotValue(
+                                    0,
+                                    SqlType.TID,
+                                    null,
+                                    Column.CTID.name(),
+                                    SqlException.NO_POSITION)),
+                    Constant.TRUE);
+
+    /// Such a key is the number of its row.
+    private boolean hasIntegerKey() {
+        List<Index.Part> parts = table.indexes().getFirst().parts();
+        return parts.size() == 1
+                && table.columns().get(parts.getFirst().column()).type().isInteger();
+    }
+
+    private int prefixBytes() {
+        return table.definition().storage().isKeyValueTable() ? 0 : StorageKeys.PREFIX_BYTES;
+    }
+
+    Bytes ofKey(@Nullable Object[] primaryKey) {
+        if (primaryKey[0] instanceof Long number && Tids.fits(number) && hasIntegerKey())
+            return Tids.ofNumber(number);
+        Bytes key = table.format().key(primaryKey);
+        return Tids.ofKey(key.slice(prefixBytes(), key.length()));
+    }
+
+    public Bytes of(@Nullable Object[] row) {
+        return ofKey(
+                table.indexes().getFirst().parts().stream()
+                        .map(part -> row[part.column()])
+                        .toArray());
+    }
+
+    /// Empty if no row can have this `ctid`.
+    public Bytes keyOf(Bytes tid) {
+        if (!Tids.isNumber(tid))
+            return prefixBytes() == 0 ? Tids.key(tid) : table.rowKey(Tids.key(tid));
+        return hasIntegerKey() && Tids.fits(Tids.number(tid))
+                ? table.format().key(new Object[] {Tids.number(tid)})
+                : Bytes.EMPTY;
+    }
+}
