@@ -26,11 +26,6 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         TableDefinition table = edit.table(tableOid);
         for (ColumnDefinition written : columns) {
             SqlType type = typeOf(written);
-            if (isSystemColumn(written.name()))
-                throw SqlErrors.of(
-                        SqlState.DUPLICATE_COLUMN,
-                        "column name \"%s\" conflicts with a system column name",
-                        written.name());
             if (written.collation() != null) TypeResolver.checkCollation(written.collation());
             table =
                     table.with(

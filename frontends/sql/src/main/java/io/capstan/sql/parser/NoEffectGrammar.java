@@ -34,7 +34,7 @@ final class NoEffectGrammar {
         return new Command.WithoutEffect("COMMENT", "extensions are not stored");
     }
 
-    /// Schemas name these three out of habit, or only to generate UUIDs.
+    /// Schemas name these out of habit, or for something that is built in.
     private static String extension(Tokens in, String verb) {
         String reason =
                 switch (in.current().value()) {
@@ -44,6 +44,7 @@ final class NoEffectGrammar {
                     case "uuid-ossp" ->
                             "uuid_generate_v4() is built in, and the rest of uuid-ossp is not"
                                     + " supported";
+                    case "pg_stat_statements" -> "the view pg_stat_statements is built in";
                     case "plpgsql" -> "functions and DO are not supported";
                     default -> throw in.unsupported(verb + " EXTENSION");
                 };

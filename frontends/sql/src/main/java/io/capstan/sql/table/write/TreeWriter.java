@@ -11,6 +11,7 @@ import io.capstan.sql.table.TableTree;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.type.Tids;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -95,12 +96,18 @@ final class TreeWriter extends TableWriter {
 
     @Override
     public boolean hasWritten(@Nullable Object[] row) {
-        return writer(tree.memberOf(row)).hasWritten(tree.keyOf(row));
+        @Nullable Object[] own = ownPart(row);
+        return writer(tree.memberOf(own)).hasWritten(tree.keyOf(own));
+    }
+
+    /// The columns of FROM or USING may follow.
+    private @Nullable Object[] ownPart(@Nullable Object[] row) {
+        return Arrays.copyOf(row, root.stored().width());
     }
 
     @Override
     public void lookUp(List<@Nullable Object[]> rows) {
-        keysByTable(rows.stream())
+        keysByTable(rows.stream().map(this::ownPart))
                 .forEach((member, keys) -> {
                     writer(member).lookUpKeys(keys);
                     if (hasMoreColumns(member)) writer(member).lockAll(keys);

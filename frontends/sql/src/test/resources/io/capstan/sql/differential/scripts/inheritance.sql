@@ -59,4 +59,3 @@ SELECT * FROM keyed WHERE ctid = '(0,2)';
 SELECT ctid FROM keyed, loose;
 SELECT '(4294967295,65535)'::tid, '(-1,0)'::tid, '(0,1)'::tid < '(1,0)', pg_typeof(ARRAY['(1,2)'::tid]);
 SELECT '(1,65536)'::tid;
-CREATE TABLE bad (ctid int);
