@@ -62,6 +62,7 @@ public final class ClusterStore implements KvDatabase {
     private final Runnable onWrite;
     private final HeldVersions heldVersions;
     private final RowUpdates updates;
+    private final LockModes lockModes;
     private final NotificationFeeds notifications;
     private final RecentOutages outages;
     private final LoopWaits loop;
@@ -87,6 +88,7 @@ public final class ClusterStore implements KvDatabase {
         this.onWrite = onWrite;
         updates = new RowUpdates(this, client.runtime());
         notifications = new NotificationFeeds(client);
+        lockModes = new LockModes(client, keyspaces);
         outages = new RecentOutages(client.runtime());
         loop = new LoopWaits(client.runtime());
     }
@@ -105,6 +107,7 @@ public final class ClusterStore implements KvDatabase {
                                 keyspaces,
                                 copies,
                                 proofs,
+                                lockModes,
                                 new StepWaiter(transaction, wait, loop),
                                 onWrite);
         return level instanceof Consistency.Eventual

@@ -1,8 +1,5 @@
 package io.capstan.sqlstore;
 
-import static io.capstan.core.transaction.LockMode.EXCLUSIVE;
-import static io.capstan.core.transaction.LockMode.SHARED;
-
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.LockedRows;
@@ -51,6 +48,7 @@ final class ClusterTransaction implements KvTransaction {
     private final ClusterStaging staging;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final Runnable onWrite;
+    private final LockModes lockModes;
     private boolean needsNewSavepoint = true;
     private boolean hasWritten;
     private boolean hasLocked;
@@ -61,9 +59,11 @@ final class ClusterTransaction implements KvTransaction {
             Keyspaces keyspaces,
             VersionCopies copies,
             RememberedProofs proofs,
+            LockModes lockModes,
             StepWaiter waiter,
             Runnable onWrite) {
         this.onWrite = onWrite;
+        this.lockModes = lockModes;
         this.transaction = transaction;
         this.keyspaces = keyspaces;
         tables = new TransactionTables(keyspaces);
@@ -176,7 +176,7 @@ final class ClusterTransaction implements KvTransaction {
     private List<@Nullable Bytes> lockKeys(
             String keyspace, List<Bytes> keys, KvTransaction.LockMode mode, WaitPolicy policy) {
         staging.makeRoom(keyspace, keys.size());
-        var clusterMode = mode == KvTransaction.LockMode.SHARED ? SHARED : EXCLUSIVE;
+        var clusterMode = lockModes.of(mode);
         if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
         LockedRows locked =
                 suspendable(() -> {
@@ -184,6 +184,7 @@ final class ClusterTransaction implements KvTransaction {
                             && !hasWritten
                             && !staging.hasStaged()
                             && keys.size() == 1
+                            && mode != KvTransaction.LockMode.KEY_SHARED
                             && policy == WaitPolicy.WAIT)
                         expectations.verifyAndTryLock(keyspace, keys.getFirst(), clusterMode);
                     expectations.verify();

@@ -34,7 +34,6 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
-import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.catalog.Catalog;
@@ -178,7 +177,7 @@ final class RequestRules {
     private void read(TableEntry table, TransactionQuery.Read read) {
         read.lock().ifPresent(lock -> requireOwn(lock.attempt()));
         read.staged().ifPresent(staged -> requireOwn(staged.attempt()));
-        if (read.lock().filter(lock -> lock.mode() == LockMode.EXCLUSIVE).isPresent()) {
+        if (read.lock().filter(lock -> lock.mode().isExclusive()).isPresent()) {
             if (read.target() instanceof RowsToRead.Keys keys)
                 keys.keys().forEach(key -> require(WRITE, table, key));
             else require(Grant.on(WRITE, table.name()));

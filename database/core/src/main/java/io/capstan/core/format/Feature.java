@@ -101,6 +101,9 @@ public enum Feature {
     /// Locks that carry the versions which other rows must have.
     LOCKS_WITH_CHECKS(11),
 
+    /// The lock modes of `FOR KEY SHARE`. An older node could not decode them.
+    KEY_LOCKS(12),
+
     /// SQL tables with partitions, parents, deferrable keys, included columns or columns of type
     /// `tid`. An older node could not read their definitions.
     TABLE_TRAITS(12);

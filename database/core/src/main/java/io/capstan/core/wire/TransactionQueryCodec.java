@@ -25,7 +25,13 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int LIST_ACTIVITY_AND_VOTES = 6;
     private static final int READ_STAGED = 9;
 
-    private static final Codec<LockMode> MODE = oneOf(List.of(LockMode.SHARED, LockMode.EXCLUSIVE));
+    private static final Codec<LockMode> MODE =
+            oneOf(
+                    List.of(
+                            LockMode.SHARED,
+                            LockMode.EXCLUSIVE,
+                            LockMode.KEY_SHARED,
+                            LockMode.KEY_EXCLUSIVE));
     private static final Codec<WaitPolicy> POLICY =
             oneOf(List.of(WaitPolicy.WAIT, WaitPolicy.NOWAIT, WaitPolicy.SKIP_LOCKED));
     private static final Codec<ReadTime.Choice> CHOICE =

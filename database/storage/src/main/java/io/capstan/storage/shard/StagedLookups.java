@@ -54,7 +54,7 @@ public final class StagedLookups {
             for (Bytes key : keys) {
                 Bytes routingKey = partitioning.routingKey(key);
                 if (part.writes(store, routingKey)
-                        || (mode == LockMode.EXCLUSIVE && part.hasRead(store, routingKey)))
+                        || (mode.isExclusive() && part.hasRead(store, routingKey)))
                     return Optional.of(new Reserved(part.attempt(), key));
             }
         return Optional.empty();

@@ -371,13 +371,18 @@ final class LockRequests {
 
     private static ArrayDeque<WantedLock> wanted(List<Bytes> keys, Access access) {
         ArrayDeque<WantedLock> wanted = new ArrayDeque<>(keys.size() + 1);
-        if (access == Access.WRITE)
+        if (access == Access.WRITE || access == Access.REMOVE)
             wanted.add(new WantedLock(LockTable.WHOLE_SHARD, Access.WRITE_SOME));
         for (Bytes key : keys) wanted.add(new WantedLock(key, access));
         return wanted;
     }
 
     private static Access access(LockMode mode) {
-        return mode == LockMode.EXCLUSIVE ? Access.WRITE : Access.READ;
+        return switch (mode) {
+            case SHARED -> Access.READ;
+            case EXCLUSIVE -> Access.WRITE;
+            case KEY_SHARED -> Access.KEEP;
+            case KEY_EXCLUSIVE -> Access.REMOVE;
+        };
     }
 }

@@ -34,14 +34,23 @@ final class LockTable {
     enum Access {
         READ,
         WRITE_SOME,
-        WRITE;
+        WRITE,
+
+        /// The row may change, but must stay.
+        KEEP,
+
+        /// Like [#WRITE], and the row may go.
+        REMOVE;
 
         Access and(@Nullable Access other) {
-            return other == null || other == this ? this : WRITE;
+            if (other == null || other == this || other == KEEP) return this;
+            if (this == KEEP) return other;
+            return this == REMOVE || other == REMOVE ? REMOVE : WRITE;
         }
 
         boolean isCompatibleWith(Access other) {
-            return this == other && this != WRITE;
+            if (this == REMOVE || other == REMOVE) return false;
+            return this == KEEP || other == KEEP || (this == other && this != WRITE);
         }
     }
 
@@ -59,7 +68,7 @@ final class LockTable {
             return true;
         }
 
-        /// Compatible holders all have the same access, so one other holder stands for the rest.
+        /// Compatible holders have the same access or [Access#KEEP], so it checks only one other.
         boolean isCompatible(TransactionId holder) {
             if (holders.size() == 1) return true;
             TransactionId other =
@@ -147,11 +156,15 @@ final class LockTable {
         return Optional.ofNullable(waiters.get(transaction)).map(Waiter::key);
     }
 
-    /// The holders of a lock but for this transaction, the oldest first.
+    /// The holders of a lock but for this transaction, the oldest first. Those that only keep the
+    /// row are left out if they are in the way of no waiter.
     List<TransactionId> otherHolders(TransactionId transaction, Bytes key) {
         RowLock lock = locks.get(key);
         if (lock == null) return List.of();
+        boolean awaitsRemoval =
+                lock.queue.stream().anyMatch(each -> each.access() == Access.REMOVE);
         return lock.holders.keySet().stream()
+                .filter(holder -> awaitsRemoval || lock.holders.get(holder) != Access.KEEP)
                 .filter(holder -> !holder.equals(transaction))
                 .limit(TransactionLimits.MAX_BLOCKERS)
                 .toList();

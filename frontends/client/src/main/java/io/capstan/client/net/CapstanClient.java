@@ -464,6 +464,12 @@ public final class CapstanClient implements AutoCloseable {
         new FeatureCheck(this, feature).requireActive(what);
     }
 
+    /// Whether any replica of the system group knows that the cluster uses the feature.
+    @Internal
+    public boolean seemsActive(Feature feature) {
+        return new FeatureCheck(this, feature).isActive(ReadOptions.at(Consistency.EVENTUAL));
+    }
+
     /// What time the cluster has, which this machine's clock need not know.
     HybridTime clusterTime() {
         return connection.clusterTime();

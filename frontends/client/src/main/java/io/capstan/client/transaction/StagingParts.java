@@ -5,7 +5,6 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
-import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionLimits;
@@ -93,7 +92,7 @@ final class StagingParts {
         for (Map.Entry<Bytes, TableBuffer.LockedRow> held : table.locked.entrySet()) {
             Bytes key = held.getKey();
             boolean needsValue = place++ < table.locksBeforeSavepoint || !written.contains(key);
-            if (needsValue && held.getValue().mode() == LockMode.EXCLUSIVE)
+            if (needsValue && held.getValue().mode().isExclusive())
                 writes.add(
                         new NumberedWrite(
                                 table.routingKey(key),

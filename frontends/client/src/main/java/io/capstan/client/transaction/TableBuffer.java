@@ -80,7 +80,7 @@ final class TableBuffer {
 
     boolean isLocked(Bytes key, LockMode mode) {
         LockedRow held = locked.get(key);
-        return held != null && (held.mode() == mode || held.mode() == LockMode.EXCLUSIVE);
+        return held != null && held.mode().includes(mode);
     }
 
     List<Bytes> writtenKeys() {
@@ -134,7 +134,7 @@ final class TableBuffer {
         ReadWriteSet.Builder set = new ReadWriteSet.Builder();
         writes.values().forEach(set::add);
         locked.forEach((key, held) -> {
-            if (held.mode() == LockMode.EXCLUSIVE && writeOf(key) == null)
+            if (held.mode().isExclusive() && writeOf(key) == null)
                 set.add(rewrite(key, held.row()));
         });
         versions.forEach((key, version) -> {

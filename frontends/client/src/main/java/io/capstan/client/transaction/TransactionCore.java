@@ -57,6 +57,7 @@ public final class TransactionCore {
     private final TransactionLocks locks;
     private final TransactionReads reads;
     private final StagedWrites staged;
+    private final KeptRows kept = new KeptRows();
     private @Nullable StagingSender staging;
     private List<TableBuffer> previousRun;
     private boolean busy;
@@ -158,15 +159,18 @@ public final class TransactionCore {
                     return reads.fetch(table, missing, Optional.of(new Locking(mode, policy)))
                             .then(found -> {
                                 found.skipped().forEach(wanted::remove);
-                                for (Bytes key : missing)
-                                    if (wanted.contains(key))
-                                        buffer.lock(
-                                                table,
-                                                key,
-                                                new TableBuffer.LockedRow(
-                                                        mode,
-                                                        Optional.ofNullable(
-                                                                found.rows().get(key))));
+                                if (mode == LockMode.KEY_SHARED)
+                                    kept.add(table, found.rows().keySet());
+                                else
+                                    for (Bytes key : missing)
+                                        if (wanted.contains(key))
+                                            buffer.lock(
+                                                    table,
+                                                    key,
+                                                    new TableBuffer.LockedRow(
+                                                            mode,
+                                                            Optional.ofNullable(
+                                                                    found.rows().get(key))));
                                 return staged.over(
                                                 table, wanted, rowsOf(table, wanted, found.rows()))
                                         .map(rows -> new LockedRows(rows, found.skipped()));
@@ -369,14 +373,20 @@ public final class TransactionCore {
     public AsyncResult<HybridTime> commit(CommitProtocol protocol) {
         return step(() -> {
             committing = true;
-            return (staging != null && staging.hasStaged()
-                            ? staging.commit(protocol)
-                            : new CommitSender(requests, buffer, locks, reads, protocol).commit())
+            return (kept.isEmpty()
+                            ? send(protocol)
+                            : kept.confirm(reads).then(unused -> send(protocol)))
                     .map(time -> {
                         end(alreadyEnded("has committed"));
                         return time;
                     });
         });
+    }
+
+    private AsyncResult<HybridTime> send(CommitProtocol protocol) {
+        return staging != null && staging.hasStaged()
+                ? staging.commit(protocol)
+                : new CommitSender(requests, buffer, locks, reads, protocol).commit();
     }
 
     /// Discards the writes and releases the locks. Does nothing once a commit has begun.

@@ -186,6 +186,28 @@ final class TransactionReads {
                                 .map(unused -> Optional.empty()));
     }
 
+    /// See [KeptRows]. It takes the keys out of the set.
+    AsyncResult<Nothing> requireKept(TableEntry table, SortedSet<Bytes> keys) {
+        return AsyncResult.repeat(() -> {
+            if (keys.isEmpty()) return AsyncResult.of(Optional.of(Nothing.NOTHING));
+            List<Bytes> asked = takeBatch(keys);
+            return locks.lock(
+                            table.id(),
+                            new RowsToRead.Keys(asked),
+                            ReadTime.atLeast(latestRead),
+                            LockMode.KEY_SHARED,
+                            WaitPolicy.SKIP_LOCKED,
+                            HybridTime.ZERO)
+                    .map(outcome -> {
+                        RowsRead read = (RowsRead) done(outcome).result();
+                        keys.addAll(read.unread());
+                        if (read.rows().size() + read.unread().size() < asked.size())
+                            throw conflict("a locked row");
+                        return Optional.empty();
+                    });
+        });
+    }
+
     /// Locks a key unless somebody is in the way. It leaves the snapshot alone, so a read can be
     /// under way at the same time.
     AsyncResult<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode) {

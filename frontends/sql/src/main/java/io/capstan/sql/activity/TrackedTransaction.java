@@ -57,7 +57,7 @@ final class TrackedTransaction implements KvTransaction {
 
     private static List<LockGroup> awaited(String keyspace, List<Bytes> keys, LockMode mode) {
         var awaited = new KeyLog();
-        for (Bytes key : keys) awaited.add(keyspace, key, mode == LockMode.EXCLUSIVE);
+        for (Bytes key : keys) awaited.add(keyspace, key, mode.isExclusive());
         return awaited.groups(Status.AWAITED);
     }
 
@@ -74,7 +74,7 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     private void granted(String keyspace, Bytes key, LockMode mode) {
-        held.add(keyspace, key, mode == LockMode.EXCLUSIVE);
+        held.add(keyspace, key, mode.isExclusive());
         list();
     }
 

@@ -14,8 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// FOR UPDATE and FOR SHARE of one SELECT: which tables they lock, and how. The store has two lock
-/// modes, so NO KEY UPDATE locks like UPDATE, and KEY SHARE like SHARE.
+/// FOR UPDATE and FOR SHARE of one SELECT: which tables they lock, and how.
 final class LockingClauses {
     private final BindingState state;
     private final List<Query.Locking> clauses;
@@ -34,10 +33,11 @@ final class LockingClauses {
         if (table.primaryKey().isEmpty()) {
             throw cannotLock(table.table());
         }
-        boolean exclusive =
-                applying.stream()
-                        .anyMatch(clause ->
-                                clause.strength().compareTo(Query.LockStrength.SHARE) > 0);
+        Query.LockStrength strength =
+                Collections.max(applying.stream().map(Query.Locking::strength).toList());
+        boolean exclusive = strength.compareTo(Query.LockStrength.SHARE) > 0;
+        boolean concernsKey =
+                strength == Query.LockStrength.KEY_SHARE || strength == Query.LockStrength.UPDATE;
         RowLock.WaitPolicy policy =
                 switch (Collections.max(
                         applying.stream().map(Query.Locking::waitPolicy).toList())) {
@@ -48,7 +48,7 @@ final class LockingClauses {
         table.primaryKey().forEach(state::use);
         state.noteRowLock();
         state.require(Privilege.WRITE, table.table());
-        locks.add(new LogicalQuery.TableLock(table, new RowLock(exclusive, policy)));
+        locks.add(new LogicalQuery.TableLock(table, new RowLock(exclusive, concernsKey, policy)));
     }
 
     void refuseFor(VirtualTable table, String alias) {

@@ -12,6 +12,7 @@ import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.syntax.CurrentOf;
 import io.capstan.sql.syntax.Expr;
@@ -94,6 +95,15 @@ public final class StatementBinder {
     /// The rows that UPDATE or DELETE changes.
     public TargetPlan target(
             BaseTable table, @Nullable String alias, List<FromItem> from, @Nullable Expr where) {
+        return target(table, alias, from, where, RowLock.FOR_WRITE);
+    }
+
+    public TargetPlan target(
+            BaseTable table,
+            @Nullable String alias,
+            List<FromItem> from,
+            @Nullable Expr where,
+            RowLock lock) {
         state.descend(1);
         var fromBinder = new FromBinder(state, scope, new LockingClauses(state, List.of()));
         BoundFrom target =
@@ -114,7 +124,10 @@ public final class StatementBinder {
         row.stream().forEach(state.slots::markUsed);
         Operator rows =
                 state.planner.planTarget(
-                        (Source.Stored) target.source(), all.source(), Conjunct.split(condition));
+                        (Source.Stored) target.source(),
+                        all.source(),
+                        Conjunct.split(condition),
+                        lock);
         return new TargetPlan(
                 rows, SlotList.of(row), new RowScope(state, scope, all.names(), SlotList.of(row)));
     }

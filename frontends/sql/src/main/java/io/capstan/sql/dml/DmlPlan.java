@@ -6,6 +6,7 @@ import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.WriteInWith;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.PlanPrinter;
+import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.table.write.WritableTable;
@@ -53,7 +54,12 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
             case Dml.Delete delete ->
                     new ChangePlan(
                             table,
-                            binder.target(table.stored(), alias, delete.using(), delete.where()),
+                            binder.target(
+                                    table.stored(),
+                                    alias,
+                                    delete.using(),
+                                    delete.where(),
+                                    RowLock.FOR_DELETE),
                             List.of(),
                             delete.returning());
         };

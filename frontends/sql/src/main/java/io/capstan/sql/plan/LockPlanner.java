@@ -8,7 +8,6 @@ import io.capstan.sql.execution.LockRows;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.relation.RowLock;
 import java.util.BitSet;
 import java.util.List;
 
@@ -37,12 +36,12 @@ record LockPlanner(
 
     private Operator forWrite(Operator rows) {
         if (rows instanceof KeyLookup lookup && isByPrimaryKey(lookup)) {
-            return lookup.locking(RowLock.FOR_WRITE);
+            return lookup.locking(locks.getFirst().lock());
         }
         if (rows instanceof Filter(KeyLookup lookup, List<Expression> conditions)
                 && isByPrimaryKey(lookup)
                 && lookup.hasOneKey()) {
-            return new Filter(lookup.locking(RowLock.FOR_WRITE), conditions);
+            return new Filter(lookup.locking(locks.getFirst().lock()), conditions);
         }
         return lockEach(rows, planner.slots().usedAmong(from.slots()));
     }

@@ -72,13 +72,11 @@ public final class Planner {
     }
 
     /// Plans the rows that UPDATE or DELETE changes in `target`, which is part of `from`.
-    public Operator planTarget(Source.Stored target, Source from, List<Conjunct> where) {
+    public Operator planTarget(
+            Source.Stored target, Source from, List<Conjunct> where, RowLock lock) {
         var locking =
                 new LockPlanner(
-                        this,
-                        from,
-                        where,
-                        List.of(new LogicalQuery.TableLock(target, RowLock.FOR_WRITE)));
+                        this, from, where, List.of(new LogicalQuery.TableLock(target, lock)));
         CandidatePlan plan = locking.forWrite(planFrom(JoinList.of(from, where), Goal.ALL_ROWS));
         if (!(from instanceof Source.Stored))
             plan =

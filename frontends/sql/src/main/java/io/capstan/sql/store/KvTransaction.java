@@ -21,10 +21,21 @@ public interface KvTransaction {
     /// The most bytes that a transaction writes; beyond it, `TOO_LARGE`.
     long MAX_BYTES = 128L << 20;
 
-    /// Shared locks are compatible with each other, exclusive locks with none.
+    /// Shared locks are compatible with each other. Exclusive locks are with none, but for one
+    /// pair.
     enum LockMode {
         SHARED,
-        EXCLUSIVE
+        EXCLUSIVE,
+
+        /// Compatible with all but [#KEY_EXCLUSIVE]. The commit only verifies that the row exists.
+        KEY_SHARED,
+
+        /// For whoever may remove the row.
+        KEY_EXCLUSIVE;
+
+        public boolean isExclusive() {
+            return this == EXCLUSIVE || this == KEY_EXCLUSIVE;
+        }
     }
 
     /// Under READ COMMITTED, later reads use a new snapshot. No round trip.

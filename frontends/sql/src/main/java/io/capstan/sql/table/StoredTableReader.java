@@ -214,7 +214,12 @@ record StoredTableReader(
     List<@Nullable Object @Nullable []> lockKeys(List<Bytes> keys, RowLock lock) {
         try {
             List<@Nullable Bytes> values =
-                    readPossible(keys, possible -> store.lock(possible, lock));
+                    readPossible(
+                            keys,
+                            possible ->
+                                    lock.concernsKey() && !lock.exclusive()
+                                            ? new KeyShareLocks(table, store).lock(possible, lock)
+                                            : store.lock(possible, lock));
             if (suggestChangedTable(values, lock)) store.requireSameTable();
             return decode(keys, values, table.allColumns());
         } catch (KvException failure) {

@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -11,6 +13,36 @@ class SharedLocksTest {
 
     private static String call(TestDatabase session, String function) {
         return session.rows("select pg_" + function).getFirst();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "update t set n = 1 | UPDATE 1",
+                "update t set id = 1, name = 'a', n = 1 | UPDATE 1",
+                "insert into t values (1) on conflict (id) do update set n = 1 | INSERT 0 1",
+                "select from t for key share | SELECT 1",
+                "select from t for share | SELECT 1",
+                "select from t for no key update | SELECT 1",
+                "select from t for update | 55P03",
+                "select from t for update skip locked | SELECT 0",
+                "update t set id = 2 | 55P03",
+                "update t set name = 'b' | 55P03",
+                "insert into t values (1) on conflict (id) do update set id = 2 | 55P03",
+                "delete from t where id = 1 | 55P03"
+            })
+    void keyShareConflictsOnlyWithWhatMayChangeAKey(String statement, String outcome) {
+        first.execute("create table t (id int primary key, name text unique, n int)");
+        first.execute("insert into t values (1, 'a', 0)");
+        first.execute("begin; select from t for key share");
+        second.execute("set lock_timeout = 5");
+        assertThat(second.outcome(statement)).isEqualTo(outcome);
+        assertThat(first.outcome("commit")).isEqualTo("COMMIT");
+        second.execute("begin; " + statement);
+        assertThat(first.outcome("select from t for key share nowait").equals("55P03"))
+                .isEqualTo(outcome.equals("55P03") || outcome.equals("SELECT 0"));
     }
 
     @Test

@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// The row locks of a [MemoryKvDatabase], with deadlock detection. Callers hold the monitor.
 final class MemoryLocks {
     private static final long POLL_MILLIS = 2;
+    private static final List<LockMode> STRENGTHS =
+            List.of(
+                    LockMode.KEY_SHARED,
+                    LockMode.SHARED,
+                    LockMode.EXCLUSIVE,
+                    LockMode.KEY_EXCLUSIVE);
 
     private record Request(Address address, LockMode mode) {}
 
@@ -48,7 +54,11 @@ final class MemoryLocks {
             waiting.remove(owner);
         }
         holders.computeIfAbsent(address, _ -> new LinkedHashMap<>(2))
-                .merge(owner, mode, (held, asked) -> held == LockMode.EXCLUSIVE ? held : asked);
+                .merge(
+                        owner,
+                        mode,
+                        (held, asked) ->
+                                STRENGTHS.indexOf(held) > STRENGTHS.indexOf(asked) ? held : asked);
     }
 
     void release(KvTransaction owner, Address address) {
@@ -71,7 +81,7 @@ final class MemoryLocks {
         holders.getOrDefault(request.address(), Map.of())
                 .forEach((holder, mode) -> {
                     if (!holder.equals(waiter)
-                            && (mode == LockMode.EXCLUSIVE || request.mode() == LockMode.EXCLUSIVE))
+                            && STRENGTHS.indexOf(mode) + STRENGTHS.indexOf(request.mode()) > 2)
                         blockers.add(holder);
                 });
         return blockers;

@@ -132,7 +132,9 @@ final class MemoryTransaction implements KvTransaction {
         Invariant.check(!readOnly, "a read-only transaction locks %s", address);
         database.locks.acquire(this, address, mode, wait);
         long newest = database.read(address, database.time).time();
-        if (locked.putIfAbsent(address, newest) == null) {
+        if (mode == LockMode.KEY_SHARED) {
+            if (!locked.containsKey(address)) undo.add(() -> database.locks.release(this, address));
+        } else if (locked.putIfAbsent(address, newest) == null) {
             undo.add(() -> {
                 locked.remove(address);
                 database.locks.release(this, address);

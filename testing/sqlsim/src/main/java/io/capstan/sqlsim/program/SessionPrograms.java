@@ -10,12 +10,13 @@ public final class SessionPrograms {
         NOTIFICATION_RECEIVED,
         LISTENER_CAUGHT_UP,
         LOCK_SHARED,
-        LOCK_STRENGTHENED
+        LOCK_STRENGTHENED,
+        UPDATED_UNDER_KEY_SHARE
     }
 
     private SessionPrograms() {}
 
     public static List<Program> all() {
-        return List.of(new Notifications(), new SharedLocks());
+        return List.of(new Notifications(), new SharedLocks(), new KeyShares());
     }
 }

@@ -9,6 +9,7 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.Suspension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +68,9 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     private List<@Nullable Bytes> acquire(List<Bytes> keys, RowLock lock) {
         prepareToLock();
-        var mode =
-                lock.exclusive() ? KvTransaction.LockMode.EXCLUSIVE : KvTransaction.LockMode.SHARED;
+        KvTransaction.LockMode mode = modeOf(lock);
+        // No commit would wait for those who keep a key, so this lock cannot be skipped.
+        if (lock.concernsKey() && !transaction.stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
             if (lock.exclusive() && transaction.skipsLock()) return getAll(keys);
             return transaction
@@ -88,6 +90,19 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
             }
         }
         return values;
+    }
+
+    private static KvTransaction.LockMode modeOf(RowLock lock) {
+        if (lock.concernsKey())
+            return lock.exclusive()
+                    ? KvTransaction.LockMode.KEY_EXCLUSIVE
+                    : KvTransaction.LockMode.KEY_SHARED;
+        return lock.exclusive() ? KvTransaction.LockMode.EXCLUSIVE : KvTransaction.LockMode.SHARED;
+    }
+
+    @Override
+    public void lockForRemoval(List<Bytes> keys) {
+        var _ = acquire(keys, RowLock.FOR_DELETE);
     }
 
     @Override

@@ -11,6 +11,9 @@ public interface WriteTarget {
     /// The newest values of keys that the statement may write. Others cannot change them unnoticed.
     List<@Nullable Bytes> lockForWrite(List<Bytes> keys);
 
+    /// Waits for those who hold these locked rows FOR KEY SHARE.
+    default void lockForRemoval(List<Bytes> keys) {}
+
     /// Fails with a conflict if another has changed this locked row after all.
     default void confirmLock(Bytes key) {}
 

@@ -77,6 +77,7 @@ public sealed class TableWriter permits TreeWriter {
             keyed.add(new KeyedChange(keyed(change.before()), keyed(change.after())));
             addKeysToLock(keyed.getLast(), uniqueKeys);
         }
+        buffer.lockForRemoval(vacatedKeys(keyed));
         buffer.lock(uniqueKeys);
         int addedRows = 0;
         for (KeyedChange change : keyed) {
@@ -89,6 +90,13 @@ public sealed class TableWriter permits TreeWriter {
                 buffer.recordMove(stored.keyOf(change.before()));
         for (RowChange change : changes) foreignKeys.rowChanged(table, change);
         statistics.rowsChanged(table.definition(), changes.size(), addedRows);
+    }
+
+    private static List<Bytes> vacatedKeys(List<KeyedChange> changes) {
+        List<Bytes> keys = new ArrayList<>(0);
+        for (KeyedChange change : changes)
+            if (change.before() != null && !change.keepsKey()) keys.add(change.before().key());
+        return keys;
     }
 
     /// The keys of the rows that have, in the snapshot, a new row's values in a secondary index.

@@ -94,6 +94,10 @@ final class WriteBuffer {
         return staged.containsKey(key) ? staged.get(key) : locked.get(key);
     }
 
+    void lockForRemoval(List<Bytes> keys) {
+        if (!keys.isEmpty()) target.lockForRemoval(keys);
+    }
+
     void confirmLock(Bytes key) {
         target.confirmLock(key);
     }

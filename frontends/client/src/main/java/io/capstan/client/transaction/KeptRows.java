@@ -1,0 +1,43 @@
+package io.capstan.client.transaction;
+
+import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.transaction.TransactionLimits;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// The rows that a transaction has locked with [LockMode#KEY_SHARED].
+///
+/// Others may change them, so the transaction does not know their values, and its commit cannot
+/// check their versions. In case a leader has lost the locks, it takes them again just before its
+/// commit, and fails if a row is gone.
+final class KeptRows {
+    private final Map<TableBuffer, SortedSet<Bytes>> keysByTable = new LinkedHashMap<>();
+    private int count;
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    void add(TableBuffer table, Collection<Bytes> keys) {
+        SortedSet<Bytes> kept = keysByTable.computeIfAbsent(table, unused -> new TreeSet<>());
+        for (Bytes key : keys) if (kept.add(key)) count++;
+        if (count > TransactionLimits.MAX_ROWS)
+            throw new TransactionFailure(
+                    ErrorCode.TRANSACTION_TOO_LARGE,
+                    "a transaction locks at most "
+                            + TransactionLimits.MAX_ROWS
+                            + " rows; split it");
+    }
+
+    AsyncResult<Nothing> confirm(TransactionReads reads) {
+        return AsyncResult.forEach(
+                List.copyOf(keysByTable.entrySet()),
+                kept -> reads.requireKept(kept.getKey().table, kept.getValue()));
+    }
+}
