@@ -106,7 +106,11 @@ public enum Feature {
 
     /// SQL tables with partitions, parents, deferrable keys, included columns or columns of type
     /// `tid`. An older node could not read their definitions.
-    TABLE_TRAITS(12);
+    TABLE_TRAITS(12),
+
+    /// SQL's types, routines, triggers and other catalog entries beyond schemas and relations, and
+    /// columns of further types. An older node could not load the catalog.
+    SQL_OBJECTS(12);
 
     private final int since;
 

@@ -6,6 +6,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -54,7 +55,11 @@ record GrantNames(String database, CatalogNamespace names) {
         return switch (entry) {
             case SchemaDefinition schema -> Optional.of(ofSchema(schema.name()));
             case RelationDefinition relation -> Optional.of(ofRelation(relation));
-            case ObjectComment _ -> Optional.empty();
+            case SchemaObject object when object.schemaOid() != 0 ->
+                    names.catalog().entry(object.schemaOid()).flatMap(this::ofEntry);
+            case SchemaObject object when object.concernsWriters() ->
+                    names.catalog().entry(object.parentOid()).flatMap(this::ofEntry);
+            case ObjectComment _, SchemaObject _ -> Optional.empty();
         };
     }
 

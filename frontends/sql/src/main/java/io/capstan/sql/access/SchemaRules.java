@@ -47,6 +47,7 @@ record SchemaRules(GrantNames before) {
             case Ddl.Reindex reindex when reindex.kind() == Ddl.ObjectKind.DATABASE ->
                     List.of(Grant.on(ADMINISTER, GrantNames.allIn(before.database())));
             case Ddl.Reindex reindex -> administer(reindex.kind(), List.of(reindex.name()));
+            case Ddl.Open _ -> List.of();
             case Ddl.Truncate truncate -> administer(Ddl.ObjectKind.TABLE, truncate.tables());
         };
     }

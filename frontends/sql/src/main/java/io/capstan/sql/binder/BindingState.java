@@ -56,6 +56,7 @@ final class BindingState {
     private final Deque<Enclosing> enclosing = new ArrayDeque<>();
     private final Map<Integer, Integer> outerAggregateLevels = new LinkedHashMap<>();
     private final BitSet namedSlots = new BitSet();
+    private final List<Integer> usedObjects = new ArrayList<>();
     private final List<FieldRead> fieldReads = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
     private boolean rowsFollowRelations = true;
@@ -293,6 +294,15 @@ final class BindingState {
     /// What collects the meaning of the names in `scope`, if these are in the statement's own text.
     Optional<ExplicitViewText> viewText(Scope scope) {
         return Optional.ofNullable(viewText).filter(_ -> scope.namespace().equals(namespace));
+    }
+
+    /// Notes that the statement uses a type, routine or collation that a user has defined.
+    void noteObject(int oid) {
+        if (!usedObjects.contains(oid)) usedObjects.add(oid);
+    }
+
+    List<Integer> usedObjects() {
+        return List.copyOf(usedObjects);
     }
 
     void noteVolatileCall() {

@@ -176,6 +176,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
 
     private Expression cast(Expr.Cast cast) {
         SqlType type = TypeResolver.resolve(cast.type(), scope.namespace());
+        state.noteObject(type.oid());
         if (cast.operand() instanceof Expr.ArrayConstructor array && type.isArray()) {
             return new CompositeBinder(this).array(array, type);
         }

@@ -154,6 +154,11 @@ public final class StatementBinder {
         return state.namedRelations();
     }
 
+    /// The oids of the types, routines and collations that the parts so far use.
+    public List<Integer> usedObjects() {
+        return state.usedObjects();
+    }
+
     /// Whether the parts so far read the column at this position of a stored table.
     public boolean readsColumn(int tableOid, int position) {
         return state.readsColumn(tableOid, position);

@@ -5,24 +5,29 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.table.ObjectDescriptions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Removes objects together with everything that depends on them. At the end it fails the statement
@@ -32,9 +37,19 @@ final class CascadingDrop {
 
     private final SchemaEdit edit;
     private final List<Dependent> dependents = new ArrayList<>();
+    private final ObjectDependents objects;
 
     CascadingDrop(SchemaEdit edit) {
         this.edit = edit;
+        this.objects = new ObjectDependents(edit, this);
+    }
+
+    void noteDependent(String object, String dependsOn) {
+        dependents.add(new Dependent(object, dependsOn));
+    }
+
+    void removeObjects(List<? extends SchemaObject> removed) {
+        objects.remove(removed);
     }
 
     /// `target` describes what the statement names; null if it names several objects.
@@ -69,17 +84,34 @@ final class CascadingDrop {
                                 !(relation instanceof SequenceDefinition sequence
                                         && sequence.owner() != null))
                         .toList();
-        content.stream()
-                .filter(relation ->
-                        !(relation instanceof TableDefinition table
-                                && table.isPartition()
-                                && content.contains(
-                                        edit.table(table.traits().parentOids().getFirst()))))
-                .forEach(relation ->
-                        dependents.add(
-                                new Dependent(describe(relation), "schema " + schema.name())));
+        List<SchemaObject> others =
+                edit.catalog().objects().stream()
+                        .filter(object -> object.schemaOid() == schema.oid())
+                        .toList();
+        var descriptions = new ObjectDescriptions(edit.namesBefore());
+        Stream.<CatalogEntry>concat(
+                        content.stream().filter(relation -> !isPartitionOfOneOf(content, relation)),
+                        others.stream().filter(CascadingDrop::standsAlone))
+                .sorted(Comparator.comparingInt(CatalogEntry::oid))
+                .forEach(entry -> noteDependent(descriptions.of(entry), "schema " + schema.name()));
+        others.forEach(object -> edit.remove(object.oid()));
         removeRelations(content);
+        others.forEach(objects::removeDependentsOf);
+        objects.removeDependents(schema.oid(), 0, "schema " + schema.name());
         edit.remove(schema.oid());
+    }
+
+    private boolean isPartitionOfOneOf(
+            List<RelationDefinition> parents, RelationDefinition relation) {
+        return relation instanceof TableDefinition table
+                && table.isPartition()
+                && parents.contains(edit.table(table.traits().parentOids().getFirst()));
+    }
+
+    private static boolean standsAlone(SchemaObject object) {
+        return object.parentOid() == 0
+                && object.dependencies().stream()
+                        .allMatch(each -> each.strength() == SchemaObject.Strength.NORMAL);
     }
 
     /// Removes all of them first, so that they do not count as dependents of each other.
@@ -104,6 +136,7 @@ final class CascadingDrop {
                 case ViewDefinition _ -> {}
             }
             removeViews(new Views(edit).reading(relation.oid()), describe(relation));
+            objects.removeDependents(relation.oid(), 0, describe(relation));
         }
     }
 
@@ -136,6 +169,7 @@ final class CascadingDrop {
     void removeColumn(TableDefinition table, TableColumn column) {
         int number = column.number();
         removeViews(new Views(edit).using(table, column), describe(table, column));
+        objects.removeDependents(table.oid(), number, describe(table, column));
         for (TableColumn generated : table.columnsGeneratedFrom(number)) {
             dependents.add(new Dependent(describe(table, generated), describe(table, column)));
             removeColumn(edit.table(table.oid()), generated);
@@ -165,7 +199,7 @@ final class CascadingDrop {
         return rest;
     }
 
-    private void removeViews(List<ViewDefinition> views, String cause) {
+    void removeViews(List<ViewDefinition> views, String cause) {
         views.forEach(view -> dependents.add(new Dependent(describe(view), cause)));
         removeRelations(views);
     }

@@ -6,6 +6,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
@@ -65,6 +66,13 @@ record Comments(SchemaEdit edit) {
             table.allIndexes().forEach(index -> parts.add(index.oid()));
             parts.addAll(table.constraintOids().values());
         }
+        catalog.objects().forEach(object -> parts.addAll(object.partOids()));
+        for (SchemaObject object : catalog.objects()) {
+            int parent = object.parentOid();
+            if (parent >= SqlCatalog.FIRST_USER_OID
+                    && catalog.entry(parent).isEmpty()
+                    && !parts.contains(parent)) edit.remove(object.oid());
+        }
         for (ObjectComment comment : catalog.comments()) {
             CatalogEntry object = catalog.entry(comment.objectOid()).orElse(null);
             boolean columnDropped =
@@ -88,7 +96,7 @@ record Comments(SchemaEdit edit) {
         if (!words.isEmpty()) edit.put(property.entry(edit.newId(), objectOid, words));
     }
 
-    private void replace(int objectOid, int column, @Nullable String text) {
+    void replace(int objectOid, int column, @Nullable String text) {
         for (ObjectComment old : edit.catalog().comments()) {
             if (old.objectOid() == objectOid && old.column() == column) edit.remove(old.oid());
         }

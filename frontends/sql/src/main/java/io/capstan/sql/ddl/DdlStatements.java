@@ -26,6 +26,7 @@ public final class DdlStatements {
             case Ddl.AlterSequence _ -> "ALTER SEQUENCE";
             case Ddl.Rename rename -> "ALTER " + rename.kind();
             case Ddl.Drop drop -> "DROP " + drop.kind();
+            case Ddl.Open open -> open.command();
             case Ddl.Reindex _ -> "REINDEX";
             case Ddl.Truncate _ -> "TRUNCATE TABLE";
             case Ddl.Comment _, Ddl.CommentOnColumn _, Ddl.CommentOnConstraint _ -> "COMMENT";
@@ -64,6 +65,7 @@ public final class DdlStatements {
             case Ddl.AlterSequence alter -> new SequenceChanges(edit).alter(alter);
             case Ddl.Rename rename -> new Renames(edit).rename(rename);
             case Ddl.Drop drop -> new DropStatement(edit, drop).run();
+            case Ddl.Open open -> OpenStatements.run(open, edit);
             case Ddl.Reindex reindex -> new Reindexing(edit, reindex).run();
             case Ddl.Truncate truncate -> new Truncation(edit).run(truncate);
             case Ddl.Comment comment -> new Comments(edit).set(comment);

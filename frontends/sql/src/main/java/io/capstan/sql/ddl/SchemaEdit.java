@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
@@ -8,12 +9,14 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TablePartitions;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
@@ -104,6 +107,23 @@ final class SchemaEdit {
 
     boolean leavesChildrenOf(int tableOid) {
         return onlyTableOid == tableOid;
+    }
+
+    /// Whether every node can read what [NewFormats] names. For statements that must also work
+    /// during an upgrade, and then store less.
+    boolean allowsNewFormats() {
+        try {
+            database().store().require(Feature.SQL_OBJECTS, "this SQL object");
+            return true;
+        } catch (KvException refused) {
+            if (refused.kind() != KvException.Kind.UNSUPPORTED) throw refused;
+            return false;
+        }
+    }
+
+    /// The names as they were when the statement began.
+    CatalogNamespace namesBefore() {
+        return namesBefore;
     }
 
     /// Changes the states of a table's indexes as one of the [OnlineSteps].

@@ -10,6 +10,7 @@ import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
@@ -76,6 +77,7 @@ final class TemporaryEdits {
                     case Ddl.CreateTableAs create -> create.name();
                     case Ddl.CreateView create -> create.name();
                     case Ddl.CreateSequence create -> create.name();
+                    case Ddl.Open open -> open.created();
                     default -> null;
                 };
         return name != null && SchemaDefinition.namesTemporary(name.schema());
@@ -134,6 +136,8 @@ final class TemporaryEdits {
         if (entry instanceof SchemaDefinition schema)
             return schema.equals(SchemaDefinition.TEMPORARY) ? schema.oid() : 0;
         if (entry instanceof RelationDefinition relation) return relation.schemaOid();
+        if (entry instanceof SchemaObject object)
+            return object.parentOid() != 0 ? object.parentOid() : object.schemaOid();
         return entry instanceof ObjectComment comment ? comment.objectOid() : 0;
     }
 

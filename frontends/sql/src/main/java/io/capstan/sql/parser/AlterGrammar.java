@@ -16,6 +16,8 @@ final class AlterGrammar {
 
     static Statement alter(Tokens in) {
         in.expect("alter");
+        Statement object = SchemaObjectGrammar.alter(in);
+        if (object != null) return object;
         ObjectKind kind = ObjectGrammar.kind(in, "ALTER");
         in.refuse("all", "TABLESPACE");
         boolean ifExists = ObjectGrammar.isRelation(kind) && ObjectGrammar.ifExists(in);

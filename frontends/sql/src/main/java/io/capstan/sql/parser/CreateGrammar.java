@@ -21,6 +21,8 @@ final class CreateGrammar {
             return NoEffectGrammar.createExtension(in);
         }
         boolean orReplace = in.acceptPhrase("or", "replace");
+        Statement object = SchemaObjectGrammar.create(in, orReplace);
+        if (object != null) return object;
         Persistence persistence = TableGrammar.persistence(in);
         ObjectGrammar.refuseOtherKinds(in, "CREATE");
         if (!orReplace && in.accept("table")) {

@@ -16,6 +16,8 @@ final class ObjectGrammar {
 
     static Statement drop(Tokens in) {
         in.expect("drop");
+        Statement object = SchemaObjectGrammar.drop(in);
+        if (object != null) return object;
         ObjectKind kind = kind(in, "DROP");
         boolean concurrently = kind == ObjectKind.INDEX && in.accept("concurrently");
         boolean ifExists = ifExists(in);
@@ -44,6 +46,8 @@ final class ObjectGrammar {
         if (in.accept("extension")) {
             return NoEffectGrammar.commentOnExtension(in);
         }
+        Statement object = SchemaObjectGrammar.comment(in);
+        if (object != null) return object;
         if (in.accept("constraint")) {
             String constraint = NameGrammar.name(in);
             in.expect("on");

@@ -23,6 +23,7 @@ public final class CatalogCodec {
             case TableDefinition table -> TableCodec.write(out.u8(TABLE), table);
             case ViewDefinition view -> writeView(out.u8(VIEW), view);
             case SequenceDefinition sequence -> writeSequence(out.u8(SEQUENCE), sequence);
+            case SchemaObject object -> object.write(out.u8(object.tag()));
             case ObjectComment comment ->
                     out.u8(COMMENT)
                             .varint(comment.objectOid())
@@ -38,17 +39,16 @@ public final class CatalogCodec {
         if (format != FORMAT)
             throw new MalformedDataException("a catalog entry has the unknown format " + format);
         int oid = in.varintAsInt();
+        int tag = in.u8();
         CatalogEntry entry =
-                switch (in.u8()) {
+                switch (tag) {
                     case SCHEMA -> new SchemaDefinition(oid, in.text());
                     case TABLE -> TableCodec.read(in, oid);
                     case VIEW -> readView(in, oid);
                     case SEQUENCE -> readSequence(in, oid);
                     case COMMENT ->
                             new ObjectComment(oid, in.varintAsInt(), in.varintAsInt(), in.text());
-                    default ->
-                            throw new MalformedDataException(
-                                    "catalog entry " + oid + " is of an unknown kind");
+                    default -> SchemaObjectCodec.read(tag, oid, in);
                 };
         in.requireEnd();
         return entry;

@@ -18,6 +18,9 @@ public final class SqlCatalog {
     /// The catalog of a database in which nothing was ever created.
     public static final SqlCatalog INITIAL = new SqlCatalog(0, List.of(SchemaDefinition.PUBLIC));
 
+    /// Lower oids are those of built-in objects.
+    public static final int FIRST_USER_OID = 16_384;
+
     /// An index with its table.
     public record TableIndex(TableDefinition table, IndexDefinition index) {}
 
@@ -31,6 +34,9 @@ public final class SqlCatalog {
     private final Map<String, SchemaDefinition> schemas = new LinkedHashMap<>();
     private final Map<Name, RelationDefinition> relations = new LinkedHashMap<>();
     private final Map<Integer, List<ObjectComment>> properties = new LinkedHashMap<>();
+    private final List<SchemaObject> objects = new ArrayList<>();
+    private final Map<Name, List<SchemaObject>> objectsByName = new LinkedHashMap<>();
+    private final Map<Integer, List<SchemaObject>> objectsByParent = new LinkedHashMap<>();
 
     private final Map<Integer, List<TableDefinition>> children = new LinkedHashMap<>();
 
@@ -47,7 +53,66 @@ public final class SqlCatalog {
                     children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(table);
             if (entry instanceof ObjectComment stored && ObjectProperty.isStoredIn(stored))
                 properties.computeIfAbsent(stored.objectOid(), _ -> new ArrayList<>()).add(stored);
+            if (entry instanceof SchemaObject object) index(object);
         }
+    }
+
+    private void index(SchemaObject object) {
+        objects.add(object);
+        objectsByName
+                .computeIfAbsent(
+                        new Name(object.schemaOid(), object.name()), _ -> new ArrayList<>())
+                .add(object);
+        objectsByParent.computeIfAbsent(object.parentOid(), _ -> new ArrayList<>()).add(object);
+    }
+
+    public List<SchemaObject> objects() {
+        return Collections.unmodifiableList(objects);
+    }
+
+    public <T> List<T> objects(Class<T> type) {
+        return only(type, objects);
+    }
+
+    public <T> Optional<T> object(Class<T> type, int oid) {
+        return entry(oid).filter(type::isInstance).map(type::cast);
+    }
+
+    /// The objects with this name in a schema; for routines, all overloads. One hash lookup.
+    public <T> List<T> named(Class<T> type, int schemaOid, String name) {
+        return only(type, objectsByName.getOrDefault(new Name(schemaOid, name), List.of()));
+    }
+
+    /// The objects with this parent, such as the triggers of a table. One hash lookup.
+    public <T> List<T> childrenOf(Class<T> type, int parentOid) {
+        return objects.isEmpty()
+                ? List.of()
+                : only(type, objectsByParent.getOrDefault(parentOid, List.of()));
+    }
+
+    /// Whether the oid is that of a built-in object, an entry, or a part of one such as an index.
+    public boolean hasObjectOrPart(int oid) {
+        return (oid >= 0 && oid < FIRST_USER_OID)
+                || entry(oid).isPresent()
+                || objects.stream().anyMatch(object -> object.partOids().contains(oid))
+                || tables().stream()
+                        .anyMatch(table ->
+                                table.constraintOids().containsValue(oid)
+                                        || table.allIndexes().stream()
+                                                .anyMatch(index -> index.oid() == oid));
+    }
+
+    /// The children whose change is a change of the table.
+    public List<SchemaObject> childrenConcerningWriters(int tableOid) {
+        return childrenOf(SchemaObject.class, tableOid).stream()
+                .filter(SchemaObject::concernsWriters)
+                .toList();
+    }
+
+    private static <T> List<T> only(Class<T> type, List<SchemaObject> candidates) {
+        return candidates.isEmpty()
+                ? List.of()
+                : candidates.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /// Grows with every committed change. Uncommitted changes keep the version they started from.

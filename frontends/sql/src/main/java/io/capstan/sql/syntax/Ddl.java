@@ -5,6 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement that changes the schema.
 public sealed interface Ddl extends Statement {
+    /// A family of statements that is declared in a file of its own. `ddl.OpenStatements` runs it.
+    non-sealed interface Open extends Ddl {
+        /// The statement's name, as in its command tag.
+        String command();
+
+        /// The name of the object that it creates in a schema, which may be `pg_temp`.
+        default @Nullable QualifiedName created() {
+            return null;
+        }
+    }
+
     /// CREATE TABLE. Constraints written after a column are in that column.
     record CreateTable(
             QualifiedName name,

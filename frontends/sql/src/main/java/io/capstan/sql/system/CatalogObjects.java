@@ -11,6 +11,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -142,6 +143,9 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
     int systemTableOf(ObjectComment comment) {
         if (relation(comment.objectOid()).isPresent()) {
             return Oids.PG_CLASS;
+        }
+        if (catalog.entry(comment.objectOid()).orElse(null) instanceof SchemaObject object) {
+            return object.kind().systemTableOid();
         }
         return schema(comment.objectOid()).isPresent() ? Oids.PG_NAMESPACE : Oids.PG_CONSTRAINT;
     }

@@ -19,7 +19,7 @@ record ConstraintInfo(
         List<Integer> columns,
         boolean validated,
         Rule rule)
-        implements SchemaObject {
+        implements SchemaMember {
     /// What the constraint demands.
     sealed interface Rule {}
 

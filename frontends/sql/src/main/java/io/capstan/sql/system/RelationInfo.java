@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Anything with a row in `pg_class`.
-sealed interface RelationInfo extends SchemaObject {
+sealed interface RelationInfo extends SchemaMember {
     /// The values of `relkind`.
     enum Kind {
         TABLE('r'),

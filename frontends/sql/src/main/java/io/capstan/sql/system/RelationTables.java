@@ -18,7 +18,6 @@ import io.capstan.sql.schema.Inheritance;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.system.RelationInfo.Sequence;
 import java.util.ArrayList;
@@ -31,8 +30,6 @@ final class RelationTables {
     /// Enough for the number of any column.
     private static final int COLUMN_NUMBER_BITS = 11;
 
-    private record OwnedSequence(Sequence sequence, SequenceDefinition.Owner owner) {}
-
     private RelationTables() {}
 
     static List<SystemTable<?>> all() {
@@ -42,7 +39,6 @@ final class RelationTables {
                 pgAttribute(),
                 pgAttrdef(),
                 pgSequence(),
-                pgDepend(),
                 pgDescription());
     }
 
@@ -174,7 +170,7 @@ final class RelationTables {
 
     private static SystemTable<?> pgAttrdef() {
         return inPgCatalog("pg_attrdef", 2604, RelationTables::columnsWithDefault)
-                .column("oid", OID, RelationTables::defaultOid)
+                .column("oid", OID, row -> defaultOid(row.relation().oid(), row.number()))
                 .column("adrelid", OID, row -> row.relation().oid())
                 .column("adnum", INT2, PgAttributeRow::number)
                 .column("adbin", PG_NODE_TREE, PgAttributeRow::expression)
@@ -191,22 +187,6 @@ final class RelationTables {
                 .column("seqmin", INT8, row -> row.options().min())
                 .column("seqcache", INT8, row -> row.options().cache())
                 .column("seqcycle", BOOL, row -> row.options().cycle())
-                .build();
-    }
-
-    /// Lists only which column owns which sequence.
-    private static SystemTable<?> pgDepend() {
-        return inPgCatalog("pg_depend", 2608, RelationTables::ownedSequences)
-                .constant("classid", OID, Oids.PG_CLASS)
-                .column("objid", OID, row -> row.sequence().oid())
-                .constant("objsubid", INT4, 0)
-                .constant("refclassid", OID, Oids.PG_CLASS)
-                .column("refobjid", OID, row -> row.owner().tableOid())
-                .column("refobjsubid", INT4, row -> row.owner().column())
-                .lookup(
-                        "deptype",
-                        CHAR,
-                        (objects, row) -> objects.servesIdentityColumn(row.sequence()) ? 'i' : 'a')
                 .build();
     }
 
@@ -266,18 +246,7 @@ final class RelationTables {
     }
 
     /// The catalog gives a default no oid, so this derives one from its column.
-    private static long defaultOid(PgAttributeRow column) {
-        return Integer.toUnsignedLong(
-                (column.relation().oid() << COLUMN_NUMBER_BITS) + column.number());
-    }
-
-    private static Stream<OwnedSequence> ownedSequences(CatalogObjects objects) {
-        return objects.sequences()
-                .mapMulti((sequence, rows) -> {
-                    SequenceDefinition.Owner owner = sequence.definition().owner();
-                    if (owner != null) {
-                        rows.accept(new OwnedSequence(sequence, owner));
-                    }
-                });
+    static long defaultOid(int relationOid, int column) {
+        return Integer.toUnsignedLong((relationOid << COLUMN_NUMBER_BITS) + column);
     }
 }

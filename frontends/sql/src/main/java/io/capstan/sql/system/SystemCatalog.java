@@ -1,30 +1,15 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.relation.Relation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The relations of `pg_catalog` and `information_schema`.
 public final class SystemCatalog {
-    private static final List<SystemTable<?>> TABLES =
-            Stream.of(
-                            RelationTables.all(),
-                            ConstraintTables.all(),
-                            PartitionTables.all(),
-                            List.<SystemTable<?>>of(DisabledTrigger.pgTrigger()),
-                            TypeTables.all(),
-                            OperatorTables.all(),
-                            ServerTables.all(),
-                            SummaryViews.all(),
-                            StatisticsViews.all(),
-                            ProgressViews.all(),
-                            StatementViews.all(),
-                            EmptyTables.all(),
-                            StandardRelationViews.all(),
-                            StandardConstraintViews.all())
-                    .flatMap(List::stream)
-                    .toList();
+    private static final List<SystemTable<?>> TABLES = tables();
+
+    static final List<AddedRows> ADDED_ROWS = addedRows();
 
     static final List<RelationInfo> RELATIONS = TABLES.stream().map(SystemTable::info).toList();
 
@@ -37,5 +22,57 @@ public final class SystemCatalog {
             }
         }
         return Optional.empty();
+    }
+
+    private static List<SystemTable<?>> tables() {
+        List<SystemTable<?>> all = new ArrayList<>(RelationTables.all());
+        // Types and collations
+        all.addAll(TypeTables.all());
+
+        // Routines
+        all.addAll(OperatorTables.all());
+
+        // Triggers and views
+        all.add(DisabledTrigger.pgTrigger());
+
+        // Tables
+        all.addAll(ConstraintTables.all());
+        all.addAll(PartitionTables.all());
+
+        // Privileges
+        all.addAll(ServerTables.all());
+
+        // Sessions
+        all.addAll(StatisticsViews.all());
+        all.addAll(ProgressViews.all());
+        all.addAll(StatementViews.all());
+
+        // Text search
+
+        // Others
+        all.add(Dependencies.pgDepend());
+        all.addAll(SummaryViews.all());
+        all.addAll(StandardRelationViews.all());
+        all.addAll(StandardConstraintViews.all());
+        List<String> filled = all.stream().map(SystemTable::name).toList();
+        EmptyTables.all().stream()
+                .filter(empty -> !filled.contains(empty.name()))
+                .forEach(all::add);
+        return List.copyOf(all);
+    }
+
+    private static List<AddedRows> addedRows() {
+        List<AddedRows> all = new ArrayList<>();
+        // Types and collations
+
+        // Routines
+
+        // Triggers and views
+
+        // Tables
+
+        // Others
+        all.add(new AddedRows("pg_extension", Dependencies::extensions));
+        return List.copyOf(all);
     }
 }

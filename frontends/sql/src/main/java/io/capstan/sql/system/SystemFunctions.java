@@ -186,7 +186,7 @@ public final class SystemFunctions {
         return objects.sequences()
                 .filter(sequence -> owner.equals(sequence.definition().owner()))
                 .findFirst()
-                .map(SchemaObject::qualifiedName);
+                .map(SchemaMember::qualifiedName);
     }
 
     private static Optional<Long> lastValue(CatalogObjects objects, Arguments a) {

@@ -8,7 +8,9 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ final class SystemTable<T> implements VirtualTable {
     private final Function<CatalogObjects, Stream<T>> source;
     private final List<Column> columns;
     private final List<BiFunction<CatalogObjects, T, @Nullable Object>> getters;
+    private final Map<String, @Nullable Object> constants;
 
     private SystemTable(Builder<T> builder) {
         schema = builder.schema;
@@ -35,6 +38,7 @@ final class SystemTable<T> implements VirtualTable {
         source = builder.source;
         columns = List.copyOf(builder.columns);
         getters = List.copyOf(builder.getters);
+        constants = builder.constants;
     }
 
     static <T> Builder<T> inPgCatalog(
@@ -80,7 +84,21 @@ final class SystemTable<T> implements VirtualTable {
             }
             rows.add(row);
         }
+        for (AddedRows added : SystemCatalog.ADDED_ROWS) {
+            if (added.table().equals(name))
+                added.source().apply(objects).forEach(row -> rows.add(values(row)));
+        }
         return rows;
+    }
+
+    private @Nullable Object[] values(AddedRows.Row added) {
+        @Nullable Object[] row = new @Nullable Object[columns.size()];
+        for (int i = 0; i < row.length; i++) {
+            String column = columns.get(i).name();
+            Object value = added.values.getOrDefault(column, constants.get(column));
+            row[i] = value == null ? null : sqlValue(columns.get(i).type(), value);
+        }
+        return row;
     }
 
     RelationInfo info() {
@@ -119,6 +137,7 @@ final class SystemTable<T> implements VirtualTable {
         private final String name;
         private final int oid;
         private final Function<CatalogObjects, Stream<T>> source;
+        private final Map<String, @Nullable Object> constants = new LinkedHashMap<>();
         private final List<Column> columns = new ArrayList<>();
         private final List<BiFunction<CatalogObjects, T, @Nullable Object>> getters =
                 new ArrayList<>();
@@ -149,6 +168,7 @@ final class SystemTable<T> implements VirtualTable {
         }
 
         Builder<T> constant(String columnName, SqlType type, @Nullable Object value) {
+            constants.put(columnName, value);
             return lookup(columnName, type, (_, _) -> value);
         }
 
@@ -175,7 +195,7 @@ final class SystemTable<T> implements VirtualTable {
         }
 
         /// The three columns by which `information_schema` names an object.
-        Builder<T> fullName(String prefix, Function<T, SchemaObject> getter) {
+        Builder<T> fullName(String prefix, Function<T, SchemaMember> getter) {
             return databaseName(prefix + "_catalog")
                     .column(
                             prefix + "_schema",

@@ -6,6 +6,7 @@ import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -60,6 +61,11 @@ final class CatalogDifference {
                                 Feature.TABLE_TRAITS,
                                 "this definition of table \"" + table.name() + "\"");
         }
+        for (CatalogEntry entry : edited.entries()) {
+            if (!entry.equals(before.entry(entry.oid()).orElse(null))
+                    && NewFormats.areUsedBy(entry))
+                database.store().require(Feature.SQL_OBJECTS, "this kind of SQL object or column");
+        }
         var difference =
                 new CatalogDifference(before, after, database.keyspace(), transaction, onlineOids);
         before.entries().forEach(difference::removeUnused);
@@ -83,6 +89,8 @@ final class CatalogDifference {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
             ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
             if (table.equals(old)
+                    && before.childrenConcerningWriters(table.oid())
+                            .equals(edited.childrenConcerningWriters(table.oid()))
                     && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))
                 continue;
             entries.add(

@@ -8,6 +8,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -143,6 +144,10 @@ public final class TemporaryObjects {
 
     private static boolean isOrphan(CatalogEntry entry, SqlCatalog catalog) {
         IntPredicate gone = oid -> catalog.entry(oid).isEmpty();
+        if (entry instanceof SchemaObject object)
+            return (object.parentOid() != 0 && !catalog.hasObjectOrPart(object.parentOid()))
+                    || object.dependencies().stream()
+                            .anyMatch(used -> !catalog.hasObjectOrPart(used.oid()));
         if (entry instanceof ViewDefinition view)
             return view.dependencies().stream().anyMatch(read -> gone.test(read.oid()));
         if (entry instanceof TableDefinition table)

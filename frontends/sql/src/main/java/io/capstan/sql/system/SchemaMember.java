@@ -4,7 +4,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.SchemaDefinition;
 
 /// Something with a name in a schema.
-interface SchemaObject {
+interface SchemaMember {
     SchemaDefinition schema();
 
     String name();

@@ -1,0 +1,139 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.table.ObjectUses;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a [CascadingDrop] that concerns [SchemaObject]s: removes those that depend on
+/// something dropped, and the parts of relations that use one of them.
+final class ObjectDependents {
+    private final SchemaEdit edit;
+    private final CascadingDrop drop;
+    private final ObjectDescriptions descriptions;
+    private @Nullable List<ObjectUse> uses;
+
+    ObjectDependents(SchemaEdit edit, CascadingDrop drop) {
+        this.edit = edit;
+        this.drop = drop;
+        this.descriptions = new ObjectDescriptions(edit.namesBefore());
+    }
+
+    /// Removes all of them first, so that they do not count as dependents of each other.
+    void remove(List<? extends SchemaObject> objects) {
+        objects.forEach(object -> edit.remove(object.oid()));
+        objects.forEach(this::removeDependentsOf);
+    }
+
+    void removeDependentsOf(SchemaObject removed) {
+        String cause = descriptions.of(removed);
+        boolean isType = removed.kind().systemTableOid() == SchemaObjectKind.TYPE.systemTableOid();
+        for (int oid :
+                Stream.concat(removed.partOids().stream(), Stream.of(removed.oid())).toList()) {
+            String part = isType && oid != removed.oid() ? cause + "[]" : cause;
+            removeDependents(oid, 0, part);
+            if (removed.schemaOid() != 0) removeUsers(oid, part);
+        }
+    }
+
+    /// `column` is 0 if the whole object has gone.
+    void removeDependents(int oid, int column, String cause) {
+        for (SchemaObject candidate : edit.catalog().objects()) {
+            if (candidate.parentOid() == oid
+                    && (column == 0 || candidate.parentColumn() == column)
+                    && isPresent(candidate.oid())) remove(List.of(candidate));
+        }
+        for (SchemaObject candidate : edit.catalog().objects()) {
+            for (SchemaObject.Dependency dependency : candidate.dependencies()) {
+                if (dependency.oid() == oid && (column == 0 || dependency.column() == column))
+                    edit.catalog()
+                            .object(SchemaObject.class, candidate.oid())
+                            .ifPresent(dependent -> cascadeTo(dependent, dependency, cause));
+            }
+        }
+    }
+
+    /// Removes the parts of relations that use the object.
+    private void removeUsers(int oid, String cause) {
+        for (ObjectUse use : uses()) {
+            if (use.usedOid() == oid && isPresent(use.relationOid())) removePart(use, cause);
+        }
+    }
+
+    private List<ObjectUse> uses() {
+        if (uses == null) uses = ObjectUses.in(edit.namesBefore());
+        return uses;
+    }
+
+    private void cascadeTo(
+            SchemaObject dependent, SchemaObject.Dependency dependency, String cause) {
+        SchemaObject.Loss loss = dependent.without(dependency).orElse(null);
+        if (dependency.strength() == SchemaObject.Strength.NORMAL)
+            drop.noteDependent(
+                    loss == null ? descriptions.of(dependent) : loss.description(), cause);
+        if (loss == null) remove(List.of(dependent));
+        else edit.put(loss.rest());
+    }
+
+    private void removePart(ObjectUse use, String cause) {
+        if (edit.catalog().entry(use.relationOid()).orElseThrow() instanceof ViewDefinition view) {
+            drop.removeViews(List.of(view), cause);
+            return;
+        }
+        TableDefinition table = edit.table(use.relationOid());
+        switch (use.part()) {
+            case COLUMN, DEFAULT -> {
+                if (table.position(use.id()) >= 0)
+                    removeFromColumn(table, table.column(use.id()), use.part(), cause);
+            }
+            case CHECK ->
+                    table.checks().stream()
+                            .filter(check -> check.oid() == use.id())
+                            .forEach(check -> {
+                                drop.noteDependent(
+                                        "constraint "
+                                                + check.name()
+                                                + " on "
+                                                + descriptions.of(table),
+                                        cause);
+                                edit.put(table.without(check.oid()));
+                            });
+            case INDEX ->
+                    table.indexes().stream()
+                            .filter(index -> index.oid() == use.id())
+                            .forEach(index -> {
+                                drop.noteDependent(
+                                        "index "
+                                                + descriptions.name(
+                                                        table.schemaOid(), index.name()),
+                                        cause);
+                                drop.removeIndex(table.oid(), index);
+                            });
+            case VIEW -> {}
+        }
+    }
+
+    private void removeFromColumn(
+            TableDefinition table, TableColumn column, ObjectUse.Part part, String cause) {
+        String description = descriptions.of(table.oid(), column.number());
+        if (part == ObjectUse.Part.COLUMN) {
+            drop.noteDependent(description, cause);
+            drop.removeColumn(table, column);
+        } else if (column.defaultValue() instanceof ColumnDefault.Value) {
+            drop.noteDependent("default value for " + description, cause);
+            edit.put(table.with(column.withDefault(ColumnDefault.NONE)));
+        }
+    }
+
+    private boolean isPresent(int oid) {
+        return edit.catalog().entry(oid).isPresent();
+    }
+}

@@ -1,0 +1,150 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.ObjectName;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TypeName;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The statements about the kinds of [SchemaObjectKind]. Each method starts after the verb, and
+/// returns null, having read nothing, if the statement is about another kind.
+final class SchemaObjectGrammar {
+    private SchemaObjectGrammar() {}
+
+    /// After `CREATE [OR REPLACE]`.
+    static @Nullable Statement create(Tokens in, boolean orReplace) {
+        return switch (in.syntax()) {
+            // Types and collations
+
+            // Routines
+
+            // Triggers and views
+
+            // Privileges
+
+            // Text search
+
+            // Others
+            default -> null;
+        };
+    }
+
+    /// The forms of ALTER that only one kind has, after the object's name.
+    private static Statement alterKind(Tokens in, ObjectName name) {
+        Statement statement =
+                switch (name.kind()) {
+                    // Types and collations
+
+                    // Routines
+
+                    // Triggers and views
+
+                    // Privileges
+
+                    // Text search
+
+                    // Others
+                    default -> null;
+                };
+        if (statement == null) throw in.unsupported("this form of ALTER " + name.kind().keywords());
+        return statement;
+    }
+
+    static @Nullable Statement alter(Tokens in) {
+        SchemaObjectKind kind = kind(in);
+        if (kind == null) return null;
+        ObjectName name = name(in, kind);
+        if (in.accept("rename", "to"))
+            return new ObjectDdl.RenameObject(name, NameGrammar.name(in));
+        if (name.relation() == null && in.accept("set", "schema"))
+            return new ObjectDdl.MoveObject(name, NameGrammar.name(in));
+        if (name.relation() == null && in.accept("owner", "to")) return owner(in, name);
+        return alterKind(in, name);
+    }
+
+    private static Statement owner(Tokens in, ObjectName name) {
+        in.next();
+        return new Command.WithoutEffect(
+                "ALTER " + name.kind().keywords(), "objects have no owners");
+    }
+
+    static @Nullable Statement drop(Tokens in) {
+        SchemaObjectKind kind = kind(in);
+        if (kind == null) return null;
+        boolean ifExists = ObjectGrammar.ifExists(in);
+        return new ObjectDdl.DropObjects(
+                in.list(_ -> name(in, kind)), ifExists, ObjectGrammar.cascade(in));
+    }
+
+    /// After `COMMENT ON`.
+    static @Nullable Statement comment(Tokens in) {
+        SchemaObjectKind kind = kind(in);
+        return kind == null
+                ? null
+                : new ObjectDdl.CommentOnObject(name(in, kind), ObjectGrammar.commentText(in));
+    }
+
+    static @Nullable SchemaObjectKind kind(Tokens in) {
+        if (in.accept("text", "search")) {
+            in.refuseAny("TEXT SEARCH", "parser", "template");
+            return in.expectAny("configuration", "dictionary").equals("dictionary")
+                    ? SchemaObjectKind.TEXT_SEARCH_DICTIONARY
+                    : SchemaObjectKind.TEXT_SEARCH_CONFIGURATION;
+        }
+        for (SchemaObjectKind kind : SchemaObjectKind.values()) {
+            if (kind != SchemaObjectKind.PROPERTY && in.accept(kind.noun())) return kind;
+        }
+        return null;
+    }
+
+    static ObjectName name(Tokens in, SchemaObjectKind kind) {
+        int position = in.position();
+        return switch (kind.naming()) {
+            case IN_SCHEMA, IN_DATABASE, NONE -> ObjectName.of(kind, NameGrammar.qualified(in));
+            case ON_RELATION -> {
+                QualifiedName name = QualifiedName.of(NameGrammar.name(in), position);
+                in.expect("on");
+                yield new ObjectName(kind, name, null, NameGrammar.qualified(in));
+            }
+            case WITH_ARGUMENTS -> {
+                QualifiedName name =
+                        NameGrammar.fromParts(
+                                in.listAfter(NameGrammar.label(in), ".", NameGrammar::label),
+                                position);
+                yield new ObjectName(kind, name, in.at("(") ? inputTypes(in) : null, null);
+            }
+        };
+    }
+
+    private static List<TypeName> inputTypes(Tokens in) {
+        in.expect("(");
+        List<TypeName> types = new ArrayList<>();
+        for (boolean more = !in.accept("*") && !in.at(")"); more; more = in.accept(",")) {
+            boolean output = isOutput(in);
+            if (atArgumentName(in)) in.next();
+            output |= isOutput(in);
+            TypeName type = TypeGrammar.type(in);
+            if (!output) in.add(types, type);
+        }
+        in.expect(")");
+        return types;
+    }
+
+    /// Reads the mode of an argument, if it has one.
+    private static boolean isOutput(Tokens in) {
+        if (in.accept("in", "out") || in.acceptAny("in", "inout", "variadic")) return false;
+        return in.accept("out");
+    }
+
+    private static boolean atArgumentName(Tokens in) {
+        return in.following().isLabel()
+                && !in.atAny("national", "interval")
+                && !List.of("precision", "varying", "with", "without", "array")
+                        .contains(in.following().syntax());
+    }
+}

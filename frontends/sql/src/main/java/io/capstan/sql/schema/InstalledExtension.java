@@ -1,0 +1,36 @@
+package io.capstan.sql.schema;
+
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.syntax.SchemaObjectKind;
+
+/// An extension that CREATE EXTENSION has named. What it offers is built in; the entry is there for
+/// dumps and for tools that read `pg_extension`.
+public record InstalledExtension(int oid, int schemaOid, String name, String version)
+        implements SchemaObject {
+    static final int TAG = 80;
+
+    static InstalledExtension read(int oid, WireReader in) {
+        return new InstalledExtension(oid, in.varintAsInt(), in.text(), in.text());
+    }
+
+    @Override
+    public void write(WireWriter out) {
+        out.varint(schemaOid).text(name).text(version);
+    }
+
+    @Override
+    public int tag() {
+        return TAG;
+    }
+
+    @Override
+    public SchemaObjectKind kind() {
+        return SchemaObjectKind.EXTENSION;
+    }
+
+    @Override
+    public InstalledExtension renamed(int newSchemaOid, String newName) {
+        return new InstalledExtension(oid, newSchemaOid, newName, version);
+    }
+}

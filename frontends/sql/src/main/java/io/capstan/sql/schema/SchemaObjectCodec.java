@@ -1,0 +1,31 @@
+package io.capstan.sql.schema;
+
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+
+/// Reads each kind of [SchemaObject] by its tag. A tag is never used for anything else.
+final class SchemaObjectCodec {
+    private SchemaObjectCodec() {}
+
+    static SchemaObject read(int tag, int oid, WireReader in) {
+        return switch (tag) {
+            // 20 to 34: types and collations
+
+            // 35 to 44: routines
+
+            // 45 to 49: triggers and views
+
+            // 50 to 54: tables
+
+            // 55 to 64: privileges
+
+            // 65 to 79: sessions and text search
+
+            // 80 to 99: others
+            case InstalledExtension.TAG -> InstalledExtension.read(oid, in);
+            default ->
+                    throw new MalformedDataException(
+                            "catalog entry " + oid + " is of an unknown kind");
+        };
+    }
+}

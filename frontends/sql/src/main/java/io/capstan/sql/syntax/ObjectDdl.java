@@ -1,0 +1,40 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The statements that work alike for every [SchemaObjectKind].
+public sealed interface ObjectDdl extends Ddl.Open {
+    /// DROP.
+    record DropObjects(List<ObjectName> names, boolean ifExists, boolean cascade)
+            implements ObjectDdl {
+        @Override
+        public String command() {
+            return "DROP " + names.getFirst().kind().keywords();
+        }
+    }
+
+    /// `ALTER kind name RENAME TO newName`.
+    record RenameObject(ObjectName name, String newName) implements ObjectDdl {
+        @Override
+        public String command() {
+            return "ALTER " + name.kind().keywords();
+        }
+    }
+
+    /// `ALTER kind name SET SCHEMA schema`.
+    record MoveObject(ObjectName name, String schema) implements ObjectDdl {
+        @Override
+        public String command() {
+            return "ALTER " + name.kind().keywords();
+        }
+    }
+
+    /// COMMENT ON; a null text removes the comment.
+    record CommentOnObject(ObjectName name, @Nullable String text) implements ObjectDdl {
+        @Override
+        public String command() {
+            return "COMMENT";
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.capstan.sql.table;
+
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Names objects as PostgreSQL's messages about dependencies do: `function app.f(integer)`. A name
+/// has its schema unless that is in the search path.
+public record ObjectDescriptions(SqlCatalog catalog, List<String> searchPath) {
+    public ObjectDescriptions(CatalogNamespace names) {
+        this(names.catalog(), names.existingSearchPath());
+    }
+
+    public String of(CatalogEntry entry) {
+        return switch (entry) {
+            case SchemaDefinition schema -> "schema " + schema.name();
+            case RelationDefinition relation ->
+                    relation.kindName() + " " + name(relation.schemaOid(), relation.name());
+            case SchemaObject object -> ofObject(object);
+            case ObjectComment comment -> "comment on " + of(comment.objectOid(), comment.column());
+        };
+    }
+
+    /// An entry, or one column of a relation.
+    public String of(int oid, int column) {
+        CatalogEntry entry = catalog.entry(oid).orElse(null);
+        if (entry == null) return "object " + oid;
+        List<TableColumn> columns =
+                entry instanceof TableDefinition table
+                        ? table.columns()
+                        : entry instanceof ViewDefinition view ? view.columns() : List.of();
+        return columns.stream()
+                        .filter(each -> each.number() == column)
+                        .findFirst()
+                        .map(each -> "column " + each.name() + " of ")
+                        .orElse("")
+                + of(entry);
+    }
+
+    /// The shortest SQL that names something of a schema.
+    public String name(int schemaOid, String name) {
+        return catalog.object(SchemaDefinition.class, schemaOid)
+                        .filter(schema -> !searchPath.contains(schema.name()))
+                        .map(schema -> Identifiers.quote(schema.name()) + ".")
+                        .orElse("")
+                + Identifiers.quote(name);
+    }
+
+    private String ofObject(SchemaObject object) {
+        String name = name(object.schemaOid(), object.name());
+        String noun = object.kind() == SchemaObjectKind.DOMAIN ? "type" : object.kind().noun();
+        return switch (object.kind().naming()) {
+            case IN_SCHEMA -> noun + " " + name;
+            case IN_DATABASE -> noun + " " + object.name();
+            case ON_RELATION -> noun + " " + object.name() + " on " + of(object.parentOid(), 0);
+            case WITH_ARGUMENTS ->
+                    object.identityArguments().stream()
+                            .map(SqlType::displayName)
+                            .collect(Collectors.joining(",", "function " + name + "(", ")"));
+            case NONE -> of(object.parentOid(), object.parentColumn());
+        };
+    }
+}
