@@ -9,8 +9,8 @@ import io.capstan.sql.expression.ElementAssignment;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
-import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Name;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Binds the SET clause of UPDATE or ON CONFLICT.
-record AssignmentBinder(ExpressionBinder binder, BaseTable table) {
+record AssignmentBinder(ExpressionBinder binder, Relation table) {
     Assignments bind(List<Dml.Assignment> clauses, SlotList row) {
         List<Name> names = new ArrayList<>();
         List<List<Expr>> subscripts = new ArrayList<>();

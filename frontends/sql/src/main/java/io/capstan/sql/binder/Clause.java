@@ -23,8 +23,10 @@ public enum Clause {
     SINGLE_ROW_VALUES("VALUES"),
     UPDATE("UPDATE"),
     RETURNING("RETURNING"),
+    MERGE_WHEN("MERGE WHEN conditions"),
     COLUMN_DEFAULT("DEFAULT expressions"),
     CHECK("check constraints"),
+    TRIGGER_WHEN("trigger WHEN conditions"),
     INDEX_EXPRESSION("index expressions"),
     INDEX_PREDICATE("index predicates"),
     GENERATED_COLUMN("column generation expressions"),
@@ -52,6 +54,7 @@ public enum Clause {
         if (this == JOIN) {
             return "JOIN/ON";
         }
+        if (this == MERGE_WHEN || this == TRIGGER_WHEN) return "WHEN";
         return this == INDEX_PREDICATE ? "WHERE" : name();
     }
 

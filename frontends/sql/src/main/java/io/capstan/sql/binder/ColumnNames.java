@@ -28,6 +28,7 @@ final class ColumnNames {
             case Expr.SessionValue value -> value.kind().name().toLowerCase(Locale.ROOT);
             case Expr.ArrayConstructor _, Expr.ArraySubquery _ -> "array";
             case Expr.Row _ -> "row";
+            case Expr.Grouping _ -> "grouping";
             case Expr.Exists _ -> "exists";
             case Expr.ScalarSubquery subquery -> firstColumn(subquery.query());
             case Expr.Case choice ->

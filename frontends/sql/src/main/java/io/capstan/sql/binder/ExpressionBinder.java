@@ -91,7 +91,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     Expression bind(Expr expr) {
         state.descend(1);
         try {
-            return bindNode(expr);
+            return clause == Clause.WHERE ? bindNode(expr) : calls.asGroupKey(bindNode(expr));
         } catch (SqlException e) {
             throw e.at(expr.position());
         } finally {
@@ -139,6 +139,10 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             case Expr.Row row -> new CompositeBinder(this).row(row);
             case Expr.FieldAccess access -> new CompositeBinder(this).field(access);
             case Expr.Subscript _, Expr.Slice _ -> new CompositeBinder(this).subscripts(expr);
+            case Expr.Grouping call -> GroupingCall.bind(this, call);
+            case Expr.GroupingSet _ ->
+                    throw new SqlException(
+                            SqlState.SYNTAX_ERROR, "grouping sets are allowed only in GROUP BY");
             case Expr.Case choice -> new ConditionalBinder(this).bind(choice);
             case Expr.Conditional choice -> new ConditionalBinder(this).bind(choice);
             case Expr.SessionValue value -> new FunctionBinder(this).sessionValue(value);

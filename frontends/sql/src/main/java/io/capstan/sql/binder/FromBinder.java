@@ -155,7 +155,7 @@ final class FromBinder {
                 place);
     }
 
-    private BoundFrom view(View view, FromItem.Alias alias, Place place) {
+    BoundFrom view(View view, FromItem.Alias alias, Place place) {
         Scope scope = Scope.root(outer.namespace().forView(view));
         BoundFrom rows;
         try {

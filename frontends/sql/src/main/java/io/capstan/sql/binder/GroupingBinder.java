@@ -3,9 +3,11 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.GroupingSets;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
@@ -17,6 +19,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Completes a grouped query, and checks that everything after the grouping has one value per
 /// group: it is a group key, an aggregate, or a column of a table whose primary key is grouped.
@@ -27,7 +31,15 @@ final class GroupingBinder {
     private final List<Expression> keys;
     private final BitSet ungroupedSlots;
 
-    GroupingBinder(SelectCalls calls, Source from, TargetList targets, List<Integer> keyIndexes) {
+    private final @Nullable GroupingSetBinder sets;
+
+    GroupingBinder(
+            SelectCalls calls,
+            Source from,
+            TargetList targets,
+            List<Integer> keyIndexes,
+            @Nullable GroupingSetBinder sets) {
+        this.sets = sets;
         this.calls = calls;
         this.targets = targets;
         this.keyIndexes = keyIndexes;
@@ -44,13 +56,42 @@ final class GroupingBinder {
                 && !table.primaryKey().isEmpty()
                 && table.table().identifyingColumns().stream()
                         .map(table.columns()::get)
-                        .allMatch(column -> Expressions.contains(keys, column))) {
+                        .allMatch(this::isKeyOfEverySet)) {
             ungroupedSlots.andNot(table.slots());
         }
     }
 
+    private boolean isKeyOfEverySet(Expression column) {
+        if (sets == null) return Expressions.contains(keys, column);
+        return sets.sets().stream()
+                .allMatch(set -> set.stream().anyMatch(i -> Expressions.same(keys.get(i), column)));
+    }
+
+    /// `slots` has the place of each key. A call of GROUPING makes a plain GROUP BY one set.
+    private List<GroupingSets.Set> groupingSets(List<Expression> slots) {
+        if (sets == null && calls.groupingCalls().isEmpty()) return List.of();
+        var all = new BitSet();
+        all.set(0, keys.size());
+        List<GroupingSets.Set> result = new ArrayList<>();
+        for (BitSet set : sets == null ? List.of(all) : sets.sets()) {
+            List<Compute.Output> constants = new ArrayList<>();
+            for (int i = set.nextClearBit(0); i < slots.size(); i = set.nextClearBit(i + 1))
+                constants.add(new Compute.Output(Constant.NULL, ((SlotValue) slots.get(i)).slot()));
+            calls.groupingCalls().forEach(call -> constants.add(call.resultFor(set, keys)));
+            result.add(new GroupingSets.Set(set.stream().mapToObj(slots::get).toList(), constants));
+        }
+        return result;
+    }
+
     LogicalQuery.Grouping bind(Expression having) {
-        List<List<ProjectSet.SetCall>> keySetCalls = calls.takeSetCalls(keys);
+        List<Compute.Output> computedKeys =
+                new ArrayList<>(sets == null ? List.of() : sets.computedKeys());
+        List<List<ProjectSet.SetCall>> keySetCalls =
+                calls.takeSetCalls(
+                        Stream.concat(
+                                        keys.stream(),
+                                        computedKeys.stream().map(Compute.Output::value))
+                                .toList());
         refuseLaterCalls(keys);
         keySetCalls.forEach(level -> level.forEach(call -> refuseLaterCalls(call.arguments())));
         check(NamedValue.values(targets.entries()));
@@ -61,14 +102,15 @@ final class GroupingBinder {
             check(window.partition());
         }
         check(List.of(having));
-        List<Compute.Output> computedKeys = new ArrayList<>();
+
         keyIndexes.forEach(index -> targets.moveToSlot(index, true).ifPresent(computedKeys::add));
         return new LogicalQuery.Grouping(
                 keySetCalls,
                 computedKeys,
                 targets.values(keyIndexes),
                 calls.aggregates(),
-                Conjunct.split(having));
+                Conjunct.split(having),
+                groupingSets(targets.values(keyIndexes)));
     }
 
     /// `GROUP BY 1` can name an output that contains an aggregate or a window function.

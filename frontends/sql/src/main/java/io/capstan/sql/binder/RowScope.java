@@ -8,10 +8,12 @@ import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.type.CastContext;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,32 @@ public final class RowScope {
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
         return new RowScope(state, outer, names.concat(VisibleNames.of(added)), SlotList.of(all));
+    }
+
+    /// This scope with a row of the target's base relation, which it sees through the target's
+    /// views.
+    public RowScope and(String alias, TargetRelation target) {
+        List<SlotValue> values = state.newColumns(alias, target.base().columns());
+        VisibleNames added = new TargetBinder(state, outer, target, alias).see(values).names();
+        BitSet all = slots.toSet();
+        values.forEach(value -> all.set(value.slot()));
+        return new RowScope(state, outer, names.concat(added), SlotList.of(all));
+    }
+
+    /// A scope over the same rows, which start with one of `table`, with only that table's names.
+    public RowScope onlyTable(BaseTable table) {
+        List<SlotValue> values = new ArrayList<>();
+        for (Column column : table.columns())
+            values.add(
+                    new SlotValue(
+                            slots.get(values.size()),
+                            column.type(),
+                            table.name(),
+                            column.name(),
+                            SqlException.NO_POSITION));
+        var target =
+                new TargetBinder(state, outer, new TargetRelation(table, List.of()), table.name());
+        return new RowScope(state, outer, target.see(values).names(), slots);
     }
 
     public RowExpression value(Expr expr, Clause clause) {
@@ -98,7 +126,7 @@ public final class RowScope {
                         + column.type().displayName());
     }
 
-    public Assignments assignments(BaseTable table, List<Dml.Assignment> clauses) {
+    public Assignments assignments(Relation table, List<Dml.Assignment> clauses) {
         return new AssignmentBinder(binder(Clause.UPDATE), table).bind(clauses, slots);
     }
 

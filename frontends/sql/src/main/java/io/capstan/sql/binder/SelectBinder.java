@@ -36,6 +36,7 @@ final class SelectBinder {
     private final BindingState.Mark mark;
     private final SelectCalls calls;
     private final LockingClauses locking;
+    private @Nullable GroupingSetBinder groupingSets;
 
     SelectBinder(BindingState state, Scope outer, Query query, boolean keepsUnknowns) {
         this.state = state;
@@ -54,6 +55,8 @@ final class SelectBinder {
         var binder =
                 new ExpressionBinder(
                         state, fromBinder.scopeOf(from.names()), Clause.SELECT_LIST, calls);
+        if (GroupingSetBinder.isNeededFor(select))
+            groupingSets = new GroupingSetBinder(binder, select);
         return bindClauses(
                 binder,
                 from,
@@ -76,8 +79,12 @@ final class SelectBinder {
         List<Conjunct> where = Conjunct.split(binder.in(Clause.WHERE).condition(select.where()));
         state.noteConditions(where, from.source(), beforeWhere);
         Expression having = binder.in(Clause.HAVING).condition(select.having());
+        List<Integer> setKeys = groupingSets == null ? null : groupingSets.addKeysTo(targets);
         List<Integer> sortKeys = sortKeys(targets);
-        List<Integer> groupKeys = targets.resolve(flatten(select.groupBy()), Clause.GROUP_BY);
+        List<Integer> groupKeys =
+                setKeys != null
+                        ? setKeys
+                        : targets.resolve(flatten(select.groupBy()), Clause.GROUP_BY);
         List<Integer> distinctKeys =
                 select.distinctOn().isEmpty()
                         ? distinctKeys(targets, sortKeys)
@@ -226,11 +233,14 @@ final class SelectBinder {
 
     private LogicalQuery.@Nullable Grouping grouping(
             BoundFrom from, TargetList targets, List<Integer> keys, Expression having) {
-        if (keys.isEmpty() && select.having() == null && calls.aggregates().isEmpty()) {
+        if (select.groupBy().isEmpty()
+                && select.having() == null
+                && calls.aggregates().isEmpty()
+                && calls.groupingCalls().isEmpty()) {
             return null;
         }
         LogicalQuery.Grouping grouping =
-                new GroupingBinder(calls, from.source(), targets, keys).bind(having);
+                new GroupingBinder(calls, from.source(), targets, keys, groupingSets).bind(having);
         if (!calls.aggregates().isEmpty() && state.recursiveReference(mark).isPresent()) {
             throw new SqlException(
                             SqlState.INVALID_RECURSION,

@@ -16,6 +16,7 @@ import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.syntax.Window;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -41,6 +42,11 @@ final class SelectCalls {
     private final List<LogicalQuery.Windowing> windows = new ArrayList<>();
     private final List<ProjectSet.SetCall> setCalls = new ArrayList<>();
     private final Map<Integer, Result> results = new LinkedHashMap<>();
+
+    private final List<GroupingCall> groupingCalls = new ArrayList<>();
+    private final List<GroupKey> groupKeys = new ArrayList<>();
+
+    private record GroupKey(Expression value, SlotValue slot) {}
 
     private record Result(FunctionKind kind, int position) {}
 
@@ -79,6 +85,40 @@ final class SelectCalls {
     SlotValue addAggregate(AggregateCall call, int position) {
         AggregateCall shared = intern(aggregates, call, other -> same(call, other));
         return result(FunctionKind.AGGREGATE, shared.slot(), call.function(), call.sql(), position);
+    }
+
+    List<GroupingCall> groupingCalls() {
+        return groupingCalls;
+    }
+
+    SlotValue addGrouping(List<Operand> keys, int position) {
+        List<Expression> values = keys.stream().map(Operand::value).toList();
+        GroupingCall shared =
+                intern(
+                        groupingCalls,
+                        new GroupingCall(keys, state.slots.allocate()),
+                        other ->
+                                Expressions.same(
+                                        values,
+                                        other.keys().stream().map(Operand::value).toList()));
+        results.putIfAbsent(shared.slot(), new Result(FunctionKind.AGGREGATE, position));
+        return state.computedValue(
+                shared.slot(),
+                SqlType.INT4,
+                "GROUPING(" + Expressions.sql(values, ", ") + ")",
+                position);
+    }
+
+    /// See [GroupingSetBinder].
+    void addGroupKey(Expression value, SlotValue slot) {
+        groupKeys.add(new GroupKey(value, slot));
+    }
+
+    /// The slot of the key of a grouping set that equals the value; otherwise the value.
+    Expression asGroupKey(Expression value) {
+        for (int i = 0; i < groupKeys.size(); i++)
+            if (Expressions.same(groupKeys.get(i).value(), value)) return groupKeys.get(i).slot();
+        return value;
     }
 
     SlotValue addWindowCall(AggregateCall call, WindowBinder.BoundWindow over, int position) {

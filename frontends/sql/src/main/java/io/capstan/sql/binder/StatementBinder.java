@@ -2,25 +2,21 @@ package io.capstan.sql.binder;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.execution.Operator;
-import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.plan.Conjunct;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.QueryPlan;
-import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.View;
-import io.capstan.sql.syntax.CurrentOf;
+import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
-import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -94,46 +90,29 @@ public final class StatementBinder {
 
     /// The rows that UPDATE or DELETE changes.
     public TargetPlan target(
-            BaseTable table, @Nullable String alias, List<FromItem> from, @Nullable Expr where) {
-        return target(table, alias, from, where, RowLock.FOR_WRITE);
-    }
-
-    public TargetPlan target(
-            BaseTable table,
-            @Nullable String alias,
+            TargetRelation target,
+            String alias,
             List<FromItem> from,
             @Nullable Expr where,
             RowLock lock) {
-        state.descend(1);
-        var fromBinder = new FromBinder(state, scope, new LockingClauses(state, List.of()));
-        BoundFrom target =
-                fromBinder.storedTable(
-                        table,
-                        new FromItem.Alias(alias == null ? table.name() : alias, List.of()),
-                        new FromBinder.Place(VisibleNames.NONE, false));
-        BoundFrom all = from.isEmpty() ? target : target.crossJoin(fromBinder.bind(from));
-        var binder = new ExpressionBinder(state, fromBinder.scopeOf(all.names()), Clause.WHERE);
-        Expression condition =
-                CurrentOf.cursorName(where)
-                        .map(name ->
-                                CursorKey.condition(binder, name, (Source.Stored) target.source()))
-                        .orElseGet(() -> binder.condition(where));
-        state.ascend(1);
-        // SET and RETURNING are bound later, and may read any column.
-        BitSet row = all.source().slots();
-        row.stream().forEach(state.slots::markUsed);
-        Operator rows =
-                state.planner.planTarget(
-                        (Source.Stored) target.source(),
-                        all.source(),
-                        Conjunct.split(condition),
-                        lock);
-        return new TargetPlan(
-                rows, SlotList.of(row), new RowScope(state, scope, all.names(), SlotList.of(row)));
+        return new TargetBinder(state, scope, target, alias).plan(from, where, lock);
+    }
+
+    public MergeJoinPlan merge(TargetRelation target, String alias, Dml.Merge merge) {
+        return new TargetBinder(state, scope, target, alias).merge(merge);
+    }
+
+    /// The WHERE of each of the target's views, over rows of its base relation.
+    public List<RowExpression> viewConditions(TargetRelation target) {
+        List<SlotValue> row = state.newColumns(target.base().name(), target.base().columns());
+        return new TargetBinder(state, scope, target, target.named().name())
+                .see(row).conditions().stream()
+                        .map(condition -> new RowExpression(condition, SlotList.of(row)))
+                        .toList();
     }
 
     /// Makes each run of the statement check the privilege.
-    public void require(Privilege privilege, BaseTable table) {
+    public void require(Privilege privilege, Relation table) {
         state.require(privilege, table);
     }
 

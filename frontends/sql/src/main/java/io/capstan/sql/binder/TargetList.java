@@ -57,7 +57,7 @@ final class TargetList {
         for (Expr item : items) {
             int index =
                     byName(item, clause)
-                            .or(() -> byNumber(item, clause))
+                            .or(() -> byNumber(item, clause, outputCount))
                             .orElseGet(() -> byValue(item, clause));
             var operand = new Operand(value(index), Exprs.start(item));
             replace(
@@ -95,7 +95,7 @@ final class TargetList {
         return found.stream().findFirst();
     }
 
-    private Optional<Integer> byNumber(Expr item, Clause clause) {
+    static Optional<Integer> byNumber(Expr item, Clause clause, int outputCount) {
         return switch (item) {
             case Expr.IntegerLiteral(long number, _) when number >= 1 && number <= outputCount ->
                     Optional.of((int) number - 1);

@@ -100,6 +100,14 @@ record StorageOption(String name, Type type, long min, long max) {
         find(OF_INDEXES, name).orElseThrow(() -> unknown(name)).check(value);
     }
 
+    static void checkForView(String name, String value) {
+        if (name.matches("security_(barrier|invoker)")) flag(name).check(value);
+        else if (!name.equals("check_option")) throw unknown(name);
+        else if (!value.matches("(?i)local|cascaded"))
+            throw invalid("invalid value for enum option \"%s\": %s", name, value)
+                    .withDetail("Valid values are \"local\" and \"cascaded\".");
+    }
+
     private void check(String value) {
         if (!type.values.matcher(value).matches())
             throw invalid("invalid value for %s option \"%s\": %s", type.label, name, value);

@@ -49,6 +49,12 @@ record StorageOptions(SchemaEdit edit) {
         replace(oid, written, written);
     }
 
+    void setOnView(int oid, List<Option> written) {
+        requireDistinct(written);
+        written.forEach(option -> StorageOption.checkForView(option.name(), value(option)));
+        replace(oid, written, written);
+    }
+
     /// As in PostgreSQL, a name that was never set is no error.
     void reset(int oid, List<Option> written) {
         if (written.stream().anyMatch(option -> option.value() != null))

@@ -39,6 +39,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             alter.actions().forEach(new ViewAlteration(edit, view.oid())::apply);
             return;
         }
+        if (alter.kind() == Ddl.ObjectKind.VIEW)
+            throw SchemaEdit.wrongKind(alter.name(), alter.kind());
         if (edit.find(alter.name()).orElseThrow() instanceof SequenceDefinition sequence
                 && alter.actions().getFirst() instanceof AlterAction.SetLogged set) {
             new Tuning(edit).setLogged(sequence, set.logged());

@@ -4,7 +4,6 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
@@ -16,15 +15,17 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SourceExpr;
 import java.util.List;
 
-/// ALTER TABLE of a view, which can rename a column or change its default. Only the system tables
-/// show such a default, because nothing writes to a view.
+/// ALTER VIEW and ALTER TABLE of a view, which can rename a column, and change defaults and
+/// options.
 record ViewAlteration(SchemaEdit edit, int viewOid) {
     void apply(AlterAction action) {
         var view = (ViewDefinition) edit.catalog().entry(viewOid).orElseThrow();
         switch (action) {
             case AlterAction.SetDefault set -> setDefault(view, set);
             case AlterAction.RenameColumn rename -> rename(view, rename);
-            case AlterAction.SetOptions _ -> throw SqlException.unsupported("a view with options");
+            case AlterAction.SetOptions set -> new ViewOptionChanges(edit, view).set(set.options());
+            case AlterAction.ResetOptions reset ->
+                    new StorageOptions(edit).reset(viewOid, reset.options());
             default ->
                     throw SqlErrors.of(
                             SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table", view.name());

@@ -51,6 +51,7 @@ record Views(SchemaEdit edit) {
             for (TableColumn column : replaced.columns()) view = view.with(column);
         } else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
+        new ViewOptionChanges(edit, view).replace(create.options());
     }
 
     /// Of relations with the same name, the one in the search path comes first: an unqualified name

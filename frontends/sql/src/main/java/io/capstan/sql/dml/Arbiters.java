@@ -32,8 +32,11 @@ final class Arbiters {
 
     private Arbiters() {}
 
-    static List<IndexDefinition> of(Dml.OnConflict clause, TableDefinition table, RowScope scope) {
-        List<IndexDefinition> arbiters = find(clause, table, scope);
+    /// `scope` has the table's names, and `written` those of the statement, which differ for a
+    /// view.
+    static List<IndexDefinition> of(
+            Dml.OnConflict clause, TableDefinition table, RowScope scope, RowScope written) {
+        List<IndexDefinition> arbiters = find(clause, table, scope, written);
         if (arbiters.stream().noneMatch(IndexDefinition::isDeferrable)) return arbiters;
         throw new SqlException(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -41,7 +44,7 @@ final class Arbiters {
     }
 
     private static List<IndexDefinition> find(
-            Dml.OnConflict clause, TableDefinition table, RowScope scope) {
+            Dml.OnConflict clause, TableDefinition table, RowScope scope, RowScope written) {
         List<IndexDefinition> unique =
                 table.indexes().stream()
                         .filter(index -> index.isDeclaredUnique() && index.isMaintained())
@@ -50,11 +53,11 @@ final class Arbiters {
         if (clause.target().isEmpty()) return table.isPartitioned() ? List.of() : unique;
         Set<String> keys = new TreeSet<>();
         for (IndexElement element : clause.target())
-            keys.add(scope.value(element.key().expr(), Clause.INDEX_EXPRESSION).sql());
+            keys.add(written.value(element.key().expr(), Clause.INDEX_EXPRESSION).sql());
         Expression condition =
                 clause.targetWhere() == null
                         ? Constant.TRUE
-                        : predicate(clause.targetWhere(), scope);
+                        : predicate(clause.targetWhere(), written);
         List<IndexDefinition> matching = matching(table, keys, condition, scope);
         if (matching.isEmpty())
             matching =

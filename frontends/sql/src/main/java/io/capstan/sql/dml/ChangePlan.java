@@ -9,8 +9,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowChange;
-import io.capstan.sql.table.write.TableWriter;
-import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,20 +18,23 @@ import org.jspecify.annotations.Nullable;
 
 /// UPDATE, or DELETE if there is no SET. It locks and changes its rows in batches.
 final class ChangePlan implements DmlPlan {
-    private final WritableTable table;
+    private final Destination destination;
     private final TargetPlan target;
     private final @Nullable Projection returning;
     private final @Nullable SetClause set;
 
     ChangePlan(
-            WritableTable table,
+            Destination destination,
             TargetPlan target,
             List<Dml.Assignment> assignments,
             List<SelectItem> returned) {
-        this.table = table;
+        this.destination = destination;
         this.target = target;
         this.returning = returned.isEmpty() ? null : target.scope().returning(returned);
-        this.set = assignments.isEmpty() ? null : new SetClause(table, target.scope(), assignments);
+        this.set =
+                assignments.isEmpty()
+                        ? null
+                        : new SetClause(destination, target.scope(), assignments);
     }
 
     @Override
@@ -48,41 +50,44 @@ final class ChangePlan implements DmlPlan {
     @Override
     public List<String> explain(PlanPrinter printer) {
         return ExplainLines.of(
-                set == null ? "Delete" : "Update", table, List.of(), target.root(), printer);
+                set == null ? "Delete" : "Update", destination, List.of(), target.root(), printer);
     }
 
     @Override
     public AffectedRows execute(Execution execution) {
-        var context = (WriteContext) execution.context();
-        TableWriter writer = context.writes().writer(table);
+        RowChanges changes = destination.open(execution, set == null ? List.of() : set.columns());
+        changes.start(false);
         var affected = new AffectedRows(returning, execution);
-        new RowBatches(target.lockRows(execution), context)
-                .forEach(batch -> change(batch, execution, writer, affected));
+        new RowBatches(target.lockRows(execution), (WriteContext) execution.context())
+                .forEach(batch -> change(batch, execution, changes, affected));
         return affected;
     }
 
     private void change(
             List<@Nullable Object[]> batch,
             Execution execution,
-            TableWriter writer,
+            RowChanges changes,
             AffectedRows affected) {
-        List<RowChange> changes = new ArrayList<>();
-        List<@Nullable Object[]> results = new ArrayList<>();
-        writer.lookUp(batch);
+        List<RowChange> wanted = new ArrayList<>();
+        List<@Nullable Object[]> inputs = new ArrayList<>();
+        changes.lookUp(batch);
         for (@Nullable Object[] input : batch) {
             // A statement changes a row once, even if its WITH clause has the same target.
-            if (writer.hasWritten(input)) continue;
-            @Nullable Object[] after =
-                    set == null ? null : set.apply(execution, input, writer.rules());
-            changes.add(new RowChange(Arrays.copyOf(input, table.stored().width()), after));
-            results.add(input.clone());
+            if (changes.hasWritten(input)) continue;
+            wanted.add(
+                    new RowChange(
+                            Arrays.copyOf(input, destination.width()),
+                            set == null ? null : set.apply(execution, input, changes)));
+            inputs.add(input);
         }
-        writer.apply(changes);
-        writer.endBatch();
-        for (int i = 0; i < results.size(); i++) {
-            @Nullable Object[] after = changes.get(i).after();
-            if (after != null) System.arraycopy(after, 0, results.get(i), 0, after.length);
-            affected.add(results.get(i));
+        List<@Nullable RowChange> done = changes.apply(wanted);
+        changes.endBatch();
+        for (int i = 0; i < done.size(); i++) {
+            RowChange change = done.get(i);
+            if (change == null) continue;
+            @Nullable Object[] result = inputs.get(i).clone();
+            System.arraycopy(change.result(), 0, result, 0, destination.width());
+            affected.add(result);
         }
     }
 }

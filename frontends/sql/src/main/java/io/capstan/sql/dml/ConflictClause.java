@@ -8,9 +8,12 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.table.write.RowChanges;
+import io.capstan.sql.table.write.TableChanges;
 import io.capstan.sql.table.write.TableWriter;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
@@ -23,13 +26,18 @@ import org.jspecify.annotations.Nullable;
 /// ON CONFLICT. Its arbiters are the unique indexes whose duplicates it handles; a duplicate in any
 /// other index is still an error.
 final class ConflictClause {
+    private final Destination updated;
     private final TableDefinition table;
     private final List<IndexDefinition> arbiters;
     private final @Nullable SetClause set;
     private final @Nullable RowExpression condition;
 
-    ConflictClause(Dml.OnConflict clause, WritableTable target, RowScope scope) {
+    ConflictClause(Dml.OnConflict clause, Destination destination, RowScope scope) {
+        WritableTable target = destination.table();
+        if (target == null)
+            throw SqlException.unsupported("ON CONFLICT on a view with an INSTEAD OF trigger");
         table = target.definition();
+        updated = destination.forOperation(WriteOperation.UPDATE);
         boolean updates = !clause.assignments().isEmpty();
         if (updates && clause.target().isEmpty() && clause.constraint() == null) {
             throw new SqlException(
@@ -39,9 +47,18 @@ final class ConflictClause {
                     .withHint("For example, ON CONFLICT (column_name).")
                     .at(clause.position());
         }
-        arbiters = Arbiters.of(clause, table, scope);
-        RowScope both = scope.and("excluded", target.stored().columns());
-        set = updates ? new SetClause(target, both, clause.assignments()) : null;
+        boolean throughView = !destination.relation().views().isEmpty();
+        arbiters =
+                Arbiters.of(
+                        clause,
+                        table,
+                        throughView ? scope.onlyTable(target.stored()) : scope,
+                        scope);
+        RowScope both =
+                throughView
+                        ? scope.and("excluded", destination.relation())
+                        : scope.and("excluded", target.stored().columns());
+        set = updates ? new SetClause(updated, both, clause.assignments()) : null;
         condition = clause.where() == null ? null : both.condition(clause.where(), Clause.WHERE);
     }
 
@@ -54,27 +71,54 @@ final class ConflictClause {
                                 .collect(Collectors.joining(", ")));
     }
 
-    void insert(
-            List<@Nullable Object[]> batch,
-            Execution execution,
-            TableWriter writer,
-            AffectedRows affected) {
-        RowStore snapshot = ((WriteContext) execution.context()).transaction().rows(table);
-        List<@Nullable Object[]> rows =
-                set != null ? batch : writer.withoutVisibleDuplicates(batch, arbiters, snapshot);
-        writer.lockKeysOf(
-                rows, set == null ? List.of() : writer.visibleDuplicates(rows, arbiters, snapshot));
-        for (@Nullable Object[] row : rows) {
-            if (set == null && writer.hasDuplicate(row, arbiters)) continue;
-            @Nullable Object[] existing = set == null ? null : writer.findDuplicate(row, arbiters);
-            @Nullable Object[] result =
-                    existing == null ? row : resolve(existing, row, execution, writer);
-            if (result == null) continue;
-            if (existing != null) writer.requireInPlace(existing, result);
-            writer.apply(List.of(new RowChange(existing, result)));
-            affected.add(result);
+    /// Begins one run, which inserts through `inserts`.
+    Run open(Execution execution, RowChanges inserts) {
+        return new Run(
+                execution,
+                (TableChanges) inserts,
+                set == null ? null : (TableChanges) updated.open(execution, set.columns()));
+    }
+
+    /// The clause in one run of the statement.
+    final class Run {
+        private final Execution execution;
+        private final TableChanges inserts;
+        private final @Nullable TableChanges updates;
+
+        private Run(Execution execution, TableChanges inserts, @Nullable TableChanges updates) {
+            this.execution = execution;
+            this.inserts = inserts;
+            this.updates = updates;
         }
-        writer.endBatch();
+
+        void insert(List<@Nullable Object[]> batch, AffectedRows affected) {
+            TableWriter writer = inserts.writer();
+            RowStore snapshot = ((WriteContext) execution.context()).transaction().rows(table);
+            List<@Nullable Object[]> rows =
+                    updates != null
+                            ? batch
+                            : writer.withoutVisibleDuplicates(batch, arbiters, snapshot);
+            writer.lockKeysOf(
+                    rows,
+                    updates == null
+                            ? List.of()
+                            : writer.visibleDuplicates(rows, arbiters, snapshot));
+            for (@Nullable Object[] row : rows) {
+                if (updates == null && writer.hasDuplicate(row, arbiters)) continue;
+                @Nullable Object[] existing =
+                        updates == null ? null : writer.findDuplicate(row, arbiters);
+                if (updates == null || existing == null) {
+                    inserts.write(List.of(new RowChange(null, row)));
+                    affected.add(row);
+                    continue;
+                }
+                @Nullable Object[] result = resolve(existing, row, execution, updates);
+                if (result == null) continue;
+                writer.requireInPlace(existing, result);
+                RowChange done = updates.apply(List.of(new RowChange(existing, result))).getFirst();
+                if (done != null) affected.add(done.result());
+            }
+        }
     }
 
     /// The row that replaces `existing`, or null to leave it.
@@ -82,9 +126,9 @@ final class ConflictClause {
             @Nullable Object[] existing,
             @Nullable Object[] excluded,
             Execution execution,
-            TableWriter writer) {
+            RowChanges updates) {
         if (set == null) return null;
-        if (writer.hasWritten(existing)) {
+        if (updates.hasWritten(existing)) {
             throw new SqlException(
                             SqlState.CARDINALITY_VIOLATION,
                             "ON CONFLICT DO UPDATE command cannot affect row a second time")
@@ -94,6 +138,6 @@ final class ConflictClause {
         System.arraycopy(excluded, 0, both, existing.length, excluded.length);
         if (condition != null && !Objects.equals(condition.evaluate(execution, both), true))
             return null;
-        return set.apply(execution, both, writer.rules());
+        return set.apply(execution, both, updates);
     }
 }

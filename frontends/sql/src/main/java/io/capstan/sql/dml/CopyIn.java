@@ -8,12 +8,15 @@ import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyReader;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.write.RowBatches;
-import io.capstan.sql.table.write.RowRules;
+import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.table.write.RowChanges;
+import io.capstan.sql.table.write.TableChanges;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
@@ -28,6 +31,7 @@ public final class CopyIn {
     private final List<ResultColumn> columns = new ArrayList<>();
     private final CopyOptions options;
     private long rowsRead;
+    private long rowsWritten;
 
     /// Does everything that may have to be repeated, because the client sends its data only once.
     public CopyIn(Command.CopyFrom copy, WriteContext context) {
@@ -35,11 +39,13 @@ public final class CopyIn {
         QualifiedName name = copy.table();
         this.table =
                 TargetColumns.table(
-                        new QualifiedName(
-                                name.database(),
-                                name.schema(),
-                                name.name(),
-                                SqlException.NO_POSITION),
+                        TargetColumns.relation(
+                                new QualifiedName(
+                                        name.database(),
+                                        name.schema(),
+                                        name.name(),
+                                        SqlException.NO_POSITION),
+                                context),
                         context);
         context.require(Privilege.WRITE, table.stored());
         List<Name> names =
@@ -85,14 +91,19 @@ public final class CopyIn {
         CopyReader reader =
                 CopyReader.open(
                         options, table.stored().name(), columns, client, context.functions());
-        var rules = new RowRules(table, context);
-        var batches = new RowBatches(() -> nextRow(reader, rules), context);
-        batches.forEach(context.writes().inserter(table, batches.isLarge()));
+        var changes = new TableChanges(table, WriteOperation.INSERT, context, List.of(), List.of());
+        var batches = new RowBatches(() -> nextRow(reader, changes), context);
+        changes.start(batches.isLarge());
+        batches.forEach(batch -> {
+            for (RowChange done : changes.apply(RowChange.inserting(batch)))
+                if (done != null) rowsWritten++;
+            changes.endBatch();
+        });
         context.writes().finish();
-        return batches.rowCount();
+        return rowsWritten;
     }
 
-    private @Nullable Object @Nullable [] nextRow(CopyReader reader, RowRules rules) {
+    private @Nullable Object @Nullable [] nextRow(CopyReader reader, RowChanges rules) {
         @Nullable Object[] values = reader.next();
         if (values == null) return null;
         context.progress().update(++rowsRead, reader.bytesRead());

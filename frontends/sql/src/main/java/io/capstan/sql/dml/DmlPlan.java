@@ -3,20 +3,23 @@ package io.capstan.sql.dml;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.binder.TargetRelation;
 import io.capstan.sql.binder.WriteInWith;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.FromItem;
-import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The plan of an INSERT, UPDATE or DELETE. Its writes reach the transaction when the session
-/// finishes the statement.
-public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePlan {
+/// The plan of an INSERT, UPDATE, DELETE or MERGE. Its writes reach the transaction when the
+/// session finishes the statement.
+public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePlan, MergePlan {
     /// Plans a statement of its own.
     static DmlPlan bind(Dml statement, StatementBinder binder, WriteContext context) {
         return bind(statement, binder, context, statement.with() == null);
@@ -26,36 +29,44 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
     private static DmlPlan bind(
             Dml statement, StatementBinder outer, WriteContext context, boolean alone) {
         StatementBinder binder = outer.with(statement.with());
-        WritableTable table = TargetColumns.table(statement.table().name(), context);
-        if (!(statement instanceof Dml.Insert))
-            table = statement.table().name().only() ? table.alone() : table.withDescendants();
-        binder.require(Privilege.WRITE, table.stored());
+        if (statement instanceof Dml.Merge merge) MergePlan.refuseUnsupported(merge, context);
+        WriteOperation operation =
+                switch (statement) {
+                    case Dml.Insert _ -> WriteOperation.INSERT;
+                    case Dml.Update _, Dml.Merge _ -> WriteOperation.UPDATE;
+                    case Dml.Delete _ -> WriteOperation.DELETE;
+                };
+        Destination destination =
+                Destination.of(statement.table().name(), operation, binder, context);
+        destination.require(Privilege.WRITE, binder);
         boolean onlyInserts =
                 statement instanceof Dml.Insert insert
                         && insert.onConflict() == null
                         && insert.returning().isEmpty();
-        if (!onlyInserts) binder.require(Privilege.READ, table.stored());
+        if (!onlyInserts) destination.require(Privilege.READ, binder);
+        TargetRelation target = destination.relation();
         FromItem.Alias given = statement.table().alias();
-        String alias = given == null ? null : given.name();
+        String alias = given == null ? target.named().name() : given.name();
         return switch (statement) {
-            case Dml.Insert insert ->
-                    new InsertPlan(
-                            insert,
-                            table,
-                            alias == null ? table.stored().name() : alias,
-                            binder,
-                            alone);
+            case Dml.Insert insert -> new InsertPlan(insert, destination, alias, binder, alone);
+            case Dml.Merge merge ->
+                    new MergePlan(merge, destination, binder.merge(target, alias, merge));
             case Dml.Update update ->
                     new ChangePlan(
-                            table,
-                            binder.target(table.stored(), alias, update.from(), update.where()),
+                            destination,
+                            binder.target(
+                                    target,
+                                    alias,
+                                    update.from(),
+                                    update.where(),
+                                    RowLock.FOR_WRITE),
                             update.assignments(),
                             update.returning());
             case Dml.Delete delete ->
                     new ChangePlan(
-                            table,
+                            destination,
                             binder.target(
-                                    table.stored(),
+                                    target,
                                     alias,
                                     delete.using(),
                                     delete.where(),
@@ -67,10 +78,15 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
 
     /// Plans the statements inside WITH.
     static ModificationBinder binder(WriteContext context) {
-        return (statement, binder) -> bind((Dml) statement, binder, context, false);
+        return (statement, binder) -> {
+            if (statement instanceof Dml.Merge)
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED, "MERGE not supported in WITH query");
+            return bind((Dml) statement, binder, context, false);
+        };
     }
 
-    /// `INSERT`, `UPDATE` or `DELETE`.
+    /// `INSERT`, `UPDATE`, `DELETE` or `MERGE`.
     String command();
 
     AffectedRows execute(Execution execution);

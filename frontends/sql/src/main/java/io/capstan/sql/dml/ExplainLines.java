@@ -3,7 +3,6 @@ package io.capstan.sql.dml;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.plan.PlanPrinter;
-import io.capstan.sql.table.write.WritableTable;
 import java.util.List;
 
 /// Shows a plan below the step that writes its rows.
@@ -12,11 +11,13 @@ final class ExplainLines {
 
     static List<String> of(
             String verb,
-            WritableTable table,
+            Destination destination,
             List<String> details,
             Operator input,
             PlanPrinter printer) {
         return printer.printWrite(
-                verb + " on " + Identifiers.quote(table.stored().name()), details, input);
+                verb + " on " + Identifiers.quote(destination.relation().base().name()),
+                details,
+                input);
     }
 }

@@ -3,12 +3,11 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Name;
-import io.capstan.sql.table.write.RowRules;
-import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.RowChanges;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,28 +15,45 @@ import org.jspecify.annotations.Nullable;
 /// The SET of UPDATE or ON CONFLICT.
 final class SetClause {
     private final Assignments assignments;
-    private final int width;
+    private final Destination destination;
 
-    SetClause(WritableTable table, RowScope scope, List<Dml.Assignment> clauses) {
-        this.assignments = scope.assignments(table.stored(), clauses);
-        this.width = table.stored().width();
+    SetClause(Destination destination, RowScope scope, List<Dml.Assignment> written) {
+        this.destination = destination;
+        Relation base = destination.relation().base();
+        List<Dml.Assignment> clauses =
+                destination.relation().views().isEmpty()
+                        ? written
+                        : written.stream().map(clause -> inBase(clause, destination)).toList();
+        this.assignments = scope.assignments(base, clauses);
         for (Dml.Assignment clause : clauses) {
             if (clause.value() instanceof Expr.Default) continue;
-            for (Name name : clause.columns()) {
-                TableColumn column = table.definition().column(name.value()).orElseThrow();
-                if (TargetColumns.isGeneratedAlways(column))
+            for (int position : TargetColumns.positions(base, clause.columns())) {
+                TableColumn column = destination.column(position).orElse(null);
+                if (column != null && TargetColumns.isGeneratedAlways(column))
                     throw TargetColumns.generatedAlways(
                             "column \"%s\" can only be updated to DEFAULT", column);
             }
         }
     }
 
+    private static Dml.Assignment inBase(Dml.Assignment clause, Destination destination) {
+        return new Dml.Assignment(
+                clause.columns().stream().map(destination::baseName).toList(),
+                clause.subscripts(),
+                clause.value());
+    }
+
+    /// The positions of the assigned columns.
+    List<Integer> columns() {
+        return assignments.columns();
+    }
+
     /// The new row. `input` starts with the old row, followed by what else the clause can name.
-    @Nullable Object[] apply(Execution execution, @Nullable Object[] input, RowRules rules) {
+    @Nullable Object[] apply(Execution execution, @Nullable Object[] input, RowChanges changes) {
         @Nullable Object[] values = assignments.evaluate(execution, input);
-        @Nullable Object[] row = Arrays.copyOf(input, width);
+        @Nullable Object[] row = Arrays.copyOf(input, destination.width());
         for (int i = 0; i < values.length; i++) row[assignments.columns().get(i)] = values[i];
-        rules.complete(row);
+        destination.complete(row, changes, execution);
         return row;
     }
 }

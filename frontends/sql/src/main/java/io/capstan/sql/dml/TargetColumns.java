@@ -3,7 +3,10 @@ package io.capstan.sql.dml;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -21,16 +24,21 @@ import java.util.stream.IntStream;
 final class TargetColumns {
     private TargetColumns() {}
 
-    static WritableTable table(QualifiedName name, WriteContext context) {
-        return switch (context.names()
+    static RelationDefinition relation(QualifiedName name, WriteContext context) {
+        return context.names()
                 .find(name)
-                .orElseThrow(() -> notFound(name, context.names()).at(name.position()))) {
+                .orElseThrow(() -> notFound(name, context.names()).at(name.position()));
+    }
+
+    static WritableTable table(RelationDefinition relation, WriteContext context) {
+        return switch (relation) {
             case TableDefinition table ->
                     table.isPartitioned()
                             ? context.writable(table).withDescendants()
                             : context.writable(table);
             case ViewDefinition view ->
-                    throw SqlException.unsupported("writing to view \"" + view.name() + "\"");
+                    throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table", view.name());
             case SequenceDefinition sequence ->
                     throw SqlErrors.of(
                             SqlState.WRONG_OBJECT_TYPE,
@@ -45,21 +53,34 @@ final class TargetColumns {
     }
 
     /// The positions of the named columns, or of all columns if none is named.
+    static List<Integer> positions(Relation relation, List<Name> names) {
+        return positions(
+                relation.name(),
+                relation.columns().stream()
+                        .filter(column -> !column.hidden())
+                        .map(Column::name)
+                        .toList(),
+                names);
+    }
+
     static List<Integer> positions(TableDefinition table, List<Name> names) {
-        if (names.isEmpty()) return IntStream.range(0, table.columns().size()).boxed().toList();
+        return positions(
+                table.name(), table.columns().stream().map(TableColumn::name).toList(), names);
+    }
+
+    private static List<Integer> positions(
+            String relation, List<String> columns, List<Name> names) {
+        if (names.isEmpty()) return IntStream.range(0, columns.size()).boxed().toList();
         List<Integer> positions = new ArrayList<>();
         for (Name name : names) {
-            TableColumn column =
-                    table.column(name.value())
-                            .orElseThrow(() ->
-                                    SqlErrors.of(
-                                                    SqlState.UNDEFINED_COLUMN,
-                                                    "column \"%s\" of relation \"%s\" does not"
-                                                            + " exist",
-                                                    name.value(),
-                                                    table.name())
-                                            .at(name.position()));
-            int position = table.position(column.number());
+            int position = columns.indexOf(name.value());
+            if (position < 0)
+                throw SqlErrors.of(
+                                SqlState.UNDEFINED_COLUMN,
+                                "column \"%s\" of relation \"%s\" does not exist",
+                                name.value(),
+                                relation)
+                        .at(name.position());
             if (positions.contains(position))
                 throw SqlErrors.of(
                                 SqlState.DUPLICATE_COLUMN,

@@ -112,6 +112,21 @@ final class GroupTable {
             return finish(groups);
         }
         while (rows.next()) add();
+        return groups();
+    }
+
+    /// Adds the row that is in the slots, for a caller that feeds several tables.
+    void addRow() {
+        if (!plan.keys().isEmpty()) add();
+        else if (groups.isEmpty()) {
+            groups.add(new Group());
+            addTo(0);
+        } else addTo(0);
+    }
+
+    /// The groups of the rows so far. No row may follow.
+    Cursor groups() {
+        if (plan.keys().isEmpty() && groups.isEmpty()) groups.add(new Group());
         return waiting == null
                 ? finish(groups)
                 : finishWaiting(waiting.batches()).followedBy(() -> finish(groups));

@@ -46,7 +46,7 @@ final class AlterGrammar {
             return new Ddl.AlterTable(kind, name, ifExists, List.of(options));
         }
         return switch (kind) {
-            case TABLE ->
+            case TABLE, VIEW ->
                     new Ddl.AlterTable(
                             kind,
                             name,
@@ -68,8 +68,7 @@ final class AlterGrammar {
             }
             case DATABASE ->
                     throw in.unsupported("ALTER DATABASE other than RENAME TO, SET and RESET");
-            case INDEX, VIEW, SCHEMA ->
-                    throw in.unsupported("ALTER " + kind + " other than RENAME TO");
+            case INDEX, SCHEMA -> throw in.unsupported("ALTER " + kind + " other than RENAME TO");
         };
     }
 

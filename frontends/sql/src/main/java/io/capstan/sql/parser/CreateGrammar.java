@@ -5,7 +5,6 @@ import io.capstan.sql.syntax.Ddl.Persistence;
 import io.capstan.sql.syntax.IndexElement;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
-import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.syntax.Statement;
 import java.util.ArrayList;
@@ -28,8 +27,8 @@ final class CreateGrammar {
         if (!orReplace && in.accept("table")) {
             return TableGrammar.create(in, persistence);
         }
-        if (orReplace || in.at("view")) {
-            return view(in, orReplace, persistence);
+        if (orReplace || in.atAny("view", "recursive")) {
+            return ViewGrammar.create(in, orReplace, persistence);
         }
         if (persistence != Persistence.PERMANENT && !in.at("sequence")) {
             throw in.syntaxError();
@@ -83,18 +82,6 @@ final class CreateGrammar {
                     "INCLUDE of anything but a plain column", first.position());
         }
         return column;
-    }
-
-    private static Statement view(Tokens in, boolean orReplace, Persistence persistence) {
-        in.expect("view");
-        QualifiedName name = TableGrammar.viewName(in, persistence);
-        List<String> columns = NameGrammar.optionalColumns(in);
-        in.refuse("with", "CREATE VIEW with options");
-        in.expect("as");
-        Token first = in.current();
-        Query query = QueryGrammar.query(in);
-        in.refuse("with", "WITH CHECK OPTION");
-        return new Ddl.CreateView(name, orReplace, columns, query, in.textSince(first));
     }
 
     private static Statement sequence(Tokens in, Persistence persistence) {

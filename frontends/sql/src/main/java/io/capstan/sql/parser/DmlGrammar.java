@@ -31,7 +31,7 @@ final class DmlGrammar {
             case "insert" -> insert(in, with);
             case "update" -> update(in, with);
             case "delete" -> delete(in, with);
-            case "merge" -> throw in.unsupported("MERGE");
+            case "merge" -> MergeGrammar.merge(in, with);
             default -> QueryGrammar.afterWith(in, with);
         };
     }
@@ -77,7 +77,7 @@ final class DmlGrammar {
                 returning(in));
     }
 
-    private static Dml.Overriding overriding(Tokens in) {
+    static Dml.Overriding overriding(Tokens in) {
         if (!in.accept("overriding")) {
             return Dml.Overriding.NONE;
         }
@@ -128,7 +128,7 @@ final class DmlGrammar {
                 with, target(in), FromGrammar.after(in, "using"), where(in), returning(in));
     }
 
-    private static FromItem.Table target(Tokens in) {
+    static FromItem.Table target(Tokens in) {
         QualifiedName name = NameGrammar.table(in);
         boolean hasAlias = in.accept("as") || (in.current().isName() && !in.at("set"));
         return new FromItem.Table(name, hasAlias ? alias(in) : null);
@@ -138,7 +138,7 @@ final class DmlGrammar {
         return new FromItem.Alias(NameGrammar.name(in), List.of());
     }
 
-    private static List<Dml.Assignment> assignments(Tokens in) {
+    static List<Dml.Assignment> assignments(Tokens in) {
         in.expect("set");
         List<Dml.Assignment> assignments = new ArrayList<>();
         in.list(DmlGrammar::assignment).forEach(assignments::addAll);
@@ -190,7 +190,7 @@ final class DmlGrammar {
                 ExpressionGrammar.expression(in));
     }
 
-    private static Name targetColumn(Tokens in) {
+    static Name targetColumn(Tokens in) {
         int position = in.position();
         String name = NameGrammar.name(in);
         in.refuse("[", "an element of a column in a list of columns");

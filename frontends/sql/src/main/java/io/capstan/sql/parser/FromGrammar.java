@@ -27,7 +27,7 @@ final class FromGrammar {
         return in.accept(keyword) ? in.list(FromGrammar::listItem) : List.of();
     }
 
-    private static FromItem listItem(Tokens in) {
+    static FromItem listItem(Tokens in) {
         // The planner joins the items of the list, so they count as a chain.
         in.nesting().addParent();
         return item(in);

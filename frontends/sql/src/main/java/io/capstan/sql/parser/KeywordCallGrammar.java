@@ -47,8 +47,8 @@ final class KeywordCallGrammar {
             case "substring" -> call(in, KeywordCallGrammar::substringArguments);
             case "overlay" -> call(in, KeywordCallGrammar::overlayArguments);
             case "trim" -> trim(in);
-            case "grouping",
-                    "normalize",
+            case "grouping" -> GroupByGrammar.groupingCall(in);
+            case "normalize",
                     "treat",
                     "xmlconcat",
                     "xmlelement",

@@ -114,7 +114,6 @@ final class ObjectGrammar {
                             "large",
                             "materialized",
                             "procedural",
-                            "recursive",
                             "text",
                             "trusted" ->
                             in.syntax() + " " + in.following().syntax();

@@ -1,13 +1,11 @@
 package io.capstan.sql.parser;
 
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.syntax.Window;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /// One SELECT, from its list to its WINDOW clause.
@@ -27,7 +25,7 @@ final class SelectGrammar {
                 in.accept("into") ? TableGrammar.into(in) : UnaryOperator.identity();
         List<FromItem> from = SystemTimeGrammar.after(in, FromGrammar.after(in, "from"));
         Expr where = ExpressionGrammar.after(in, "where");
-        List<Expr> groupBy = groupBy(in);
+        List<Expr> groupBy = GroupByGrammar.groupBy(in);
         Expr having = ExpressionGrammar.after(in, "having");
         List<Window.Definition> windows =
                 in.accept("window") ? in.list(WindowGrammar::definition) : List.of();
@@ -71,29 +69,5 @@ final class SelectGrammar {
                     true;
             default -> token.kind() == Token.Kind.END;
         };
-    }
-
-    private static List<Expr> groupBy(Tokens in) {
-        if (!in.acceptPhrase("group", "by")) {
-            return List.of();
-        }
-        in.refuse("distinct", "GROUP BY DISTINCT");
-        in.accept("all");
-        return in.list(SelectGrammar::groupingKeys).stream().flatMap(List::stream).toList();
-    }
-
-    /// `GROUP BY (a, b)` groups by both columns, not by a row of them.
-    private static List<Expr> groupingKeys(Tokens in) {
-        if (in.at("rollup", "(") || in.at("cube", "(")) {
-            throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
-        }
-        if (in.at("grouping", "sets") || in.at("(", ")")) {
-            throw in.unsupported("GROUPING SETS");
-        }
-        int parenthesis = in.at("(") ? in.position() : SqlException.NO_POSITION;
-        Expr key = ExpressionGrammar.expression(in);
-        return key instanceof Expr.Row row && row.position() == parenthesis
-                ? row.fields()
-                : List.of(key);
     }
 }

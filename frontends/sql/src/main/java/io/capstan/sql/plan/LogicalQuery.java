@@ -2,6 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.AggregateCall;
 import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.GroupingSets;
 import io.capstan.sql.execution.Limit;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
@@ -32,13 +33,15 @@ public record LogicalQuery(
         List<TableLock> locks,
         Limit.@Nullable Bounds limit,
         boolean isVolatile) {
-    /// GROUP BY, aggregates and HAVING. `setCalls` and `computedKeys` produce the keys.
+    /// GROUP BY, aggregates and HAVING. `setCalls` and `computedKeys` produce the keys. `sets` is
+    /// empty unless the query has grouping sets or calls GROUPING.
     public record Grouping(
             List<List<ProjectSet.SetCall>> setCalls,
             List<Compute.Output> computedKeys,
             List<Expression> keys,
             List<AggregateCall> aggregates,
-            List<Conjunct> having) {}
+            List<Conjunct> having,
+            List<GroupingSets.Set> sets) {}
 
     /// The window functions with one partitioning and order.
     public record Windowing(
@@ -127,6 +130,6 @@ public record LogicalQuery(
         return limit == null
                 && windows.isEmpty()
                 && (distinct == null || !distinct.on())
-                && (grouping == null || !grouping.keys().isEmpty());
+                && (grouping == null || (!grouping.keys().isEmpty() && grouping.sets().isEmpty()));
     }
 }

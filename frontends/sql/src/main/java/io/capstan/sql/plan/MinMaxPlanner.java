@@ -19,6 +19,7 @@ record MinMaxPlanner(
         LogicalQuery.Grouping grouping = query.grouping();
         if (grouping == null
                 || !grouping.keys().isEmpty()
+                || !grouping.sets().isEmpty()
                 || query.isVolatile()
                 || !(query.from() instanceof Source.Stored)) {
             return Optional.empty();

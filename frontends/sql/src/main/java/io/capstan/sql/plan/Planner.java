@@ -90,6 +90,13 @@ public final class Planner {
         return plan.operator();
     }
 
+    /// Plans the rows of `from` that satisfy the conditions, without locks.
+    public Operator planRows(Source from, List<Conjunct> where) {
+        CandidatePlan plan = planFrom(JoinList.of(from, where), Goal.ALL_ROWS);
+        estimates.addQuery(plan);
+        return plan.operator();
+    }
+
     /// The rows of a function in FROM, if its arguments tell them.
     public OptionalDouble rowsOf(ProjectSet.SetCall call) {
         List<Expression> arguments = call.arguments();

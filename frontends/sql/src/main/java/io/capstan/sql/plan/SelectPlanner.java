@@ -3,6 +3,7 @@ package io.capstan.sql.plan;
 import io.capstan.sql.execution.Aggregate;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Distinct;
+import io.capstan.sql.execution.GroupingSets;
 import io.capstan.sql.execution.Limit;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
@@ -136,6 +137,7 @@ final class SelectPlanner {
         if (grouping == null) return input;
         CandidatePlan keyed =
                 compute(expandSets(input, grouping.setCalls()), grouping.computedKeys());
+        if (!grouping.sets().isEmpty()) return groupBySets(keyed, grouping);
         var operator =
                 new Aggregate(
                         keyed.operator(),
@@ -153,6 +155,27 @@ final class SelectPlanner {
                         .withWidth(planner.estimator().width(results));
         return planner.filter(
                 CandidatePlan.of(operator, groups, keyed), grouping.having(), written);
+    }
+
+    private CandidatePlan groupBySets(CandidatePlan input, LogicalQuery.Grouping grouping) {
+        var operator =
+                new GroupingSets(
+                        input.operator(),
+                        currentRow(),
+                        grouping.sets(),
+                        grouping.aggregates(),
+                        slots.allocate());
+        grouping.aggregates().forEach(call -> written.set(call.slot()));
+        double groups = 0;
+        for (GroupingSets.Set set : grouping.sets()) {
+            set.constants().forEach(constant -> written.set(constant.slot()));
+            groups += grouped(input.estimate(), set.keys()).rows();
+        }
+        double cost = input.rows() * grouping.sets().size() * Costs.PROBED_ROW;
+        Estimate all =
+                Estimate.of(groups, input.estimate().width(), 0, 0)
+                        .after(input.estimate().total() + cost);
+        return planner.filter(CandidatePlan.of(operator, all, input), grouping.having(), written);
     }
 
     private Estimate grouped(Estimate input, List<Expression> keys) {

@@ -5,6 +5,7 @@ import io.capstan.core.access.Roles;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
+import io.capstan.sql.binder.UpdatableView;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
@@ -30,6 +31,7 @@ import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.TypeKind;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +114,11 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     public String queryText(ViewDefinition view) {
         CatalogNamespace names = context.names();
         return ExplicitViewText.of((View) names.relation(view), view.sql(), names);
+    }
+
+    @Override
+    public Optional<BitSet> writableColumns(ViewDefinition view) {
+        return UpdatableView.writableColumns(context.names().relation(view), context.names());
     }
 
     @Override

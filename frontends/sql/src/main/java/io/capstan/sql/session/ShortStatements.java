@@ -41,6 +41,7 @@ final class ShortStatements {
                     update.from().isEmpty()
                             && isCondition(update.where())
                             && assignPlain(update.assignments());
+            case Dml.Merge _ -> false;
             case Dml.Delete delete -> delete.using().isEmpty() && isCondition(delete.where());
         };
     }

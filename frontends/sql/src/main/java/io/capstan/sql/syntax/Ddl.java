@@ -59,6 +59,7 @@ public sealed interface Ddl extends Statement {
             QualifiedName name,
             boolean orReplace,
             List<String> columns,
+            List<Option> options,
             Query query,
             String queryText)
             implements Ddl {}

@@ -41,6 +41,35 @@ public sealed interface Dml extends Statement {
             List<SelectItem> returning)
             implements Dml {}
 
+    /// MERGE.
+    record Merge(
+            @Nullable With with, FromItem.Table table, FromItem source, Expr on, List<When> clauses)
+            implements Dml {
+        @Override
+        public List<SelectItem> returning() {
+            return List.of();
+        }
+    }
+
+    /// `WHEN [NOT] MATCHED [AND condition] THEN action`.
+    record When(boolean matched, @Nullable Expr condition, MergeAction action) {}
+
+    /// What MERGE does with a row.
+    sealed interface MergeAction {
+        /// INSERT. DEFAULT VALUES has no values.
+        record Insert(List<Name> columns, Overriding overriding, List<Expr> values)
+                implements MergeAction {}
+
+        /// UPDATE.
+        record Update(List<Assignment> assignments) implements MergeAction {}
+
+        /// DELETE.
+        record Delete() implements MergeAction {}
+
+        /// DO NOTHING.
+        record Nothing() implements MergeAction {}
+    }
+
     /// `column = value`. There are several columns only in `(a, b) = (query)`, whose value is an
     /// [Expr.ScalarSubquery]; `(a, b) = (1, 2)` becomes two assignments.
     ///

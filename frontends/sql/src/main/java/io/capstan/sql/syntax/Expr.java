@@ -148,6 +148,21 @@ public sealed interface Expr {
     /// `name => value`, as an argument of a call.
     record NamedArgument(String name, Expr value, int position) implements Expr {}
 
+    /// An item of GROUP BY that stands for several groupings. A [Row] among its elements is one
+    /// unit, and a row without fields is the empty grouping.
+    record GroupingSet(GroupingKind kind, List<Expr> elements, int position) implements Expr {}
+
+    /// `GROUPING(keys)`.
+    record Grouping(List<Expr> keys, int position) implements Expr {}
+
+    /// The keyword of a [GroupingSet]. DISTINCT encloses the whole clause.
+    enum GroupingKind {
+        ROLLUP,
+        CUBE,
+        SETS,
+        DISTINCT
+    }
+
     /// One branch of CASE.
     record When(Expr condition, Expr result, int position) {}
 

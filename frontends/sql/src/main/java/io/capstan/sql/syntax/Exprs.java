@@ -64,6 +64,8 @@ public final class Exprs {
             case Expr.SubqueryComparison comparison -> List.of(comparison.left());
             case Expr.ArrayConstructor array -> array.elements();
             case Expr.Row row -> row.fields();
+            case Expr.GroupingSet set -> set.elements();
+            case Expr.Grouping grouping -> grouping.keys();
             case Expr.Cast cast -> List.of(cast.operand());
             case Expr.NamedArgument named -> List.of(named.value());
             case Expr.Collate collate -> List.of(collate.operand());

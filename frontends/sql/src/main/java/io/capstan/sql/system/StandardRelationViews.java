@@ -8,6 +8,7 @@ import static io.capstan.sql.type.SqlType.VARCHAR;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SequenceDefinition.Options;
+import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -50,7 +51,7 @@ final class StandardRelationViews {
                 .nulls(VARCHAR, "reference_generation")
                 .nulls(NAME, "user_defined_type_catalog", "user_defined_type_schema")
                 .nulls(NAME, "user_defined_type_name")
-                .column("is_insertable_into", VARCHAR, row -> row instanceof RelationInfo.Table)
+                .lookup("is_insertable_into", VARCHAR, Updatability::takesRows)
                 .constant("is_typed", VARCHAR, false)
                 .nulls(VARCHAR, "commit_action")
                 .build();
@@ -60,9 +61,13 @@ final class StandardRelationViews {
         return inInformationSchema("views", 13_003, CatalogObjects::views)
                 .fullName("table", row -> row)
                 .lookup("view_definition", VARCHAR, DefinitionPrinter::view)
-                .constant("check_option", VARCHAR, "NONE")
-                .constant("is_updatable", VARCHAR, false)
-                .constant("is_insertable_into", VARCHAR, false)
+                .lookup(
+                        "check_option",
+                        VARCHAR,
+                        (objects, row) ->
+                                ViewOptions.of(objects.catalog(), row.oid()).checkOption().name())
+                .lookup("is_updatable", VARCHAR, Updatability::takesRows)
+                .lookup("is_insertable_into", VARCHAR, Updatability::takesRows)
                 .constant("is_trigger_updatable", VARCHAR, false)
                 .constant("is_trigger_deletable", VARCHAR, false)
                 .constant("is_trigger_insertable_into", VARCHAR, false)
@@ -113,10 +118,11 @@ final class StandardRelationViews {
                         "generation_expression",
                         VARCHAR,
                         row -> row.isGenerated() ? row.expression() : null)
-                .column(
+                .lookup(
                         "is_updatable",
                         VARCHAR,
-                        row -> row.relation() instanceof RelationInfo.Table)
+                        (objects, row) ->
+                                Updatability.ofColumn(objects, row.relation(), row.number()))
                 .build();
     }
 

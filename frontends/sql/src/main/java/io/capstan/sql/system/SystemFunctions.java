@@ -54,6 +54,21 @@ public final class SystemFunctions {
                 "pg_get_constraintdef(oid, bool?) text",
                 (objects, a) ->
                         objects.constraint(a.int8(0)).map(printer(objects, a, 1)::constraint));
+        add(
+                "pg_relation_is_updatable(regclass, bool) int4",
+                (objects, a) ->
+                        objects.relation(a.int8(0))
+                                .map(found -> (long) Updatability.operations(objects, found))
+                                .or(() -> Optional.of(0L)));
+        add(
+                "pg_column_is_updatable(regclass, int2, bool) bool",
+                (objects, a) ->
+                        Optional.of(
+                                objects.relation(a.int8(0))
+                                        .filter(found ->
+                                                Updatability.ofColumn(
+                                                        objects, found, (int) a.int8(1)))
+                                        .isPresent()));
         add("pg_get_viewdef(oid, bool?) text", (objects, a) -> viewDefinition(objects, a.int8(0)));
         add(
                 "pg_get_viewdef(text, bool?) text",

@@ -14,8 +14,10 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.type.TypeContext;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// What the system tables and functions need to know of the session that uses them.
 public interface SystemSession extends TypeContext {
@@ -81,6 +83,12 @@ public interface SystemSession extends TypeContext {
 
     /// The query of a view, written so that it would mean the same if this session ran it.
     String queryText(ViewDefinition view);
+
+    /// The positions of the columns that a write to the view can assign; nothing if it is not
+    /// updatable.
+    default Optional<BitSet> writableColumns(ViewDefinition view) {
+        return Optional.empty();
+    }
 
     /// The open cursors that DECLARE has made.
     List<Cursor> cursors();

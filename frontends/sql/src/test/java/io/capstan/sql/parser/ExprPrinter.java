@@ -76,6 +76,8 @@ final class ExprPrinter {
             case Expr.ArraySubquery e -> "array" + subquery(e.query());
             case Expr.ArrayConstructor e -> "array[" + all("", e.elements()) + "]";
             case Expr.Row e -> "row" + tuple(e.fields());
+            case Expr.Grouping e -> "grouping" + tuple(e.keys());
+            case Expr.GroupingSet e -> groupingSet(e);
             case Expr.Cast e -> "cast(" + print(e.operand()) + " as " + type(e.type()) + ")";
             case Expr.NamedArgument e -> Identifiers.quote(e.name()) + " => " + print(e.value());
             case Expr.Collate e -> infix(e.operand(), "collate", name(e.collation()));
@@ -162,6 +164,19 @@ final class ExprPrinter {
                 + ")"
                 + filter
                 + clause(" over ", call.over(), ExprPrinter::window);
+    }
+
+    private static String groupingSet(Expr.GroupingSet set) {
+        String elements =
+                set.elements().stream()
+                        .map(each ->
+                                each instanceof Expr.Row row ? tuple(row.fields()) : print(each))
+                        .collect(Collectors.joining(", "));
+        return switch (set.kind()) {
+            case DISTINCT -> "distinct " + elements;
+            case SETS -> "grouping sets (" + elements + ")";
+            case ROLLUP, CUBE -> set.kind() + " (" + elements + ")";
+        };
     }
 
     private static String choice(Expr.Case choice) {

@@ -35,10 +35,10 @@ class ParserTest {
 
     @Test
     void aRefusedFeatureLeavesTheOtherStatementsIntact() {
-        assertThat(Parser.parse("commit;; select 1 group by rollup (';'); rollback"))
+        assertThat(Parser.parse("commit;; create tablespace s location ';'; rollback"))
                 .containsExactly(
                         new TransactionControl.Commit(false),
-                        new Command.Unsupported("ROLLUP", 28),
+                        new Command.Unsupported("CREATE TABLESPACE", 17),
                         new TransactionControl.Rollback(false));
     }
 

@@ -169,6 +169,15 @@ final class StatementPrinter {
         String action =
                 switch (dml) {
                     case Dml.Insert insert -> "insert into " + table + insert(insert);
+                    case Dml.Merge merge ->
+                            "merge into "
+                                    + table
+                                    + " using "
+                                    + from(merge.source())
+                                    + clause(" on ", merge.on())
+                                    + merge.clauses().stream()
+                                            .map(StatementPrinter::when)
+                                            .collect(Collectors.joining());
                     case Dml.Update update ->
                             "update "
                                     + table
@@ -182,6 +191,32 @@ final class StatementPrinter {
                                     + clause(" where ", delete.where());
                 };
         return with(dml.with()) + action + items(" returning ", dml.returning());
+    }
+
+    private static String when(Dml.When when) {
+        String action =
+                switch (when.action()) {
+                    case Dml.MergeAction.Insert insert ->
+                            "insert "
+                                    + targets(insert.columns())
+                                    + flag(
+                                            insert.overriding() != Dml.Overriding.NONE,
+                                            " overriding " + words(insert.overriding()))
+                                    + (insert.values().isEmpty()
+                                            ? " default values"
+                                            : list(" values (", insert.values(), ExprPrinter::print)
+                                                    + ")");
+                    case Dml.MergeAction.Update update ->
+                            "update" + assignments(update.assignments());
+                    case Dml.MergeAction.Delete _ -> "delete";
+                    case Dml.MergeAction.Nothing _ -> "do nothing";
+                };
+        return " when "
+                + flag(!when.matched(), "not ")
+                + "matched"
+                + clause(" and ", when.condition())
+                + " then "
+                + action;
     }
 
     private static String insert(Dml.Insert insert) {

@@ -12,6 +12,8 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableTraits;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -65,6 +67,10 @@ final class CatalogDifference {
             if (!entry.equals(before.entry(entry.oid()).orElse(null))
                     && NewFormats.areUsedBy(entry))
                 database.store().require(Feature.SQL_OBJECTS, "this kind of SQL object or column");
+        }
+        for (ViewDefinition view : edited.views()) {
+            if (!ViewOptions.of(edited, view.oid()).equals(ViewOptions.of(before, view.oid())))
+                database.store().require(Feature.TABLE_TRAITS, "a view with options");
         }
         var difference =
                 new CatalogDifference(before, after, database.keyspace(), transaction, onlineOids);

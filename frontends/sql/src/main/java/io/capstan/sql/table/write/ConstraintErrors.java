@@ -4,6 +4,8 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The errors for rows of one table that violate a constraint. Drivers parse their texts and
 /// fields, so both are PostgreSQL's.
-record ConstraintErrors(StoredTable table, TypeContext context) {
+public record ConstraintErrors(StoredTable table, TypeContext context) {
     /// A failing row shows this many characters of each value.
     private static final int MAX_SHOWN_CHARACTERS = 64;
 
@@ -147,9 +149,16 @@ record ConstraintErrors(StoredTable table, TypeContext context) {
     }
 
     private String failingRow(@Nullable Object[] row) {
+        return failingRow(table, row, context);
+    }
+
+    public static String failingRow(
+            Relation relation, @Nullable Object[] row, TypeContext context) {
         List<String> texts = new ArrayList<>();
-        for (TableColumn column : table.definition().columns()) {
-            String text = text(column.type(), row[texts.size()]);
+        for (Column column : relation.columns()) {
+            if (column.hidden() && !column.isAddedLater()) continue;
+            Object value = row[texts.size()];
+            String text = value == null ? "null" : TextFormat.format(column.type(), value, context);
             boolean fits = text.codePointCount(0, text.length()) <= MAX_SHOWN_CHARACTERS;
             texts.add(
                     fits

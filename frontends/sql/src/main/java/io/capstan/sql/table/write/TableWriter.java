@@ -63,9 +63,7 @@ public sealed class TableWriter permits TreeWriter {
 
     /// Inserts one batch.
     public void insert(List<@Nullable Object[]> rows) {
-        List<RowChange> changes = new ArrayList<>(rows.size());
-        for (@Nullable Object[] row : rows) changes.add(new RowChange(null, row));
-        apply(changes);
+        apply(RowChange.inserting(rows));
         endBatch();
     }
 

@@ -1,0 +1,154 @@
+package io.capstan.sql.dml;
+
+import io.capstan.core.access.Privilege;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.binder.TargetRelation;
+import io.capstan.sql.binder.UpdatableView;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.syntax.Name;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.write.RowChanges;
+import io.capstan.sql.table.write.TableChanges;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Where the rows of a statement go: to the table that it names, or through updatable views to the
+/// relation below them. Rows and positions are always those of that base relation.
+final class Destination {
+    private final WriteOperation operation;
+    private final TargetRelation relation;
+    private final @Nullable WritableTable table;
+    private final ViewRules views;
+
+    private Destination(
+            WriteOperation operation,
+            TargetRelation relation,
+            @Nullable WritableTable table,
+            ViewRules views) {
+        this.operation = operation;
+        this.relation = relation;
+        this.table = table;
+        this.views = views;
+    }
+
+    static Destination of(
+            QualifiedName name,
+            WriteOperation operation,
+            StatementBinder binder,
+            WriteContext context) {
+        CatalogNamespace names = context.names();
+        RelationDefinition found = TargetColumns.relation(name, context);
+        List<UpdatableView> levels = new ArrayList<>();
+        while (found instanceof ViewDefinition view) {
+            var seen = (View) (levels.isEmpty() ? names.relation(view) : levels.getLast().below());
+            levels.add(ViewRules.requireUpdatable(seen, operation, names));
+            Relation below = levels.getLast().below();
+            found =
+                    names.find(
+                                    new QualifiedName(
+                                            null,
+                                            below.schema(),
+                                            below.name(),
+                                            SqlException.NO_POSITION))
+                            .orElseThrow();
+        }
+        WritableTable table = TargetColumns.table(found, context);
+        boolean only = levels.isEmpty() ? name.only() : levels.getLast().readsOnlyParent();
+        if (operation != WriteOperation.INSERT)
+            table = only ? table.alone() : table.withDescendants();
+        var relation = new TargetRelation(table.stored(), List.copyOf(levels));
+        return new Destination(
+                operation,
+                relation,
+                table,
+                ViewRules.of(relation, operation, binder, names.catalog()));
+    }
+
+    /// The same table for another action of MERGE or ON CONFLICT.
+    Destination forOperation(WriteOperation other) {
+        return new Destination(other, relation, table, views);
+    }
+
+    TargetRelation relation() {
+        return relation;
+    }
+
+    /// Null if triggers of a view take the rows.
+    @Nullable WritableTable table() {
+        return table;
+    }
+
+    /// The number of values in a row.
+    int width() {
+        return relation.base().columns().size();
+    }
+
+    /// Makes each run check the privilege, on the named relation and on all below it.
+    void require(Privilege privilege, StatementBinder binder) {
+        relation.views().forEach(level -> binder.require(privilege, level.view()));
+        binder.require(privilege, relation.base());
+    }
+
+    /// The position in a row of the named relation's column at `position`.
+    int basePosition(int position) {
+        for (UpdatableView level : relation.views()) {
+            UpdatableView.Origin origin = level.columns().get(position);
+            if (origin.position() < 0)
+                throw SqlErrors.of(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "cannot %s column \"%s\" of view \"%s\"",
+                                operation == WriteOperation.INSERT ? "insert into" : "update",
+                                level.view().columns().get(position).name(),
+                                level.view().name())
+                        .withDetail(origin.refusal());
+            position = origin.position();
+        }
+        return position;
+    }
+
+    /// The name in the base relation of a column that the statement names.
+    Name baseName(Name column) {
+        if (relation.views().isEmpty()) return column;
+        int position =
+                basePosition(TargetColumns.positions(relation.named(), List.of(column)).getFirst());
+        return new Name(relation.base().columns().get(position).name(), column.position());
+    }
+
+    /// The table's column at this position of a row; empty for a view.
+    Optional<TableColumn> column(int position) {
+        return table == null
+                ? Optional.empty()
+                : Optional.of(table.definition().columns().get(position));
+    }
+
+    /// Begins the writing of one run. `assigned` has the positions of the columns in SET.
+    RowChanges open(Execution execution, List<Integer> assigned) {
+        return new TableChanges(
+                Objects.requireNonNull(table),
+                operation,
+                (WriteContext) execution.context(),
+                assigned,
+                views.checks(execution));
+    }
+
+    /// Gives a new row its defaults: those of the views, and then those of the table.
+    void complete(@Nullable Object[] row, RowChanges changes, Execution execution) {
+        views.applyDefaults(row, execution);
+        changes.complete(row);
+    }
+}

@@ -1,0 +1,63 @@
+package io.capstan.sql.dml;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.table.write.RowChanges;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The columns to which INSERT, or the INSERT of MERGE, gives values, and how those become a row.
+final class InsertColumns {
+    private final Destination destination;
+
+    /// For each value its position in the row; -1 if OVERRIDING USER VALUE drops it.
+    private final int[] positions;
+
+    /// `named` has the position in the named relation for each value. `isDefault` tells whether the
+    /// value with an index is always DEFAULT.
+    InsertColumns(
+            Destination destination,
+            List<Integer> named,
+            Dml.Overriding overriding,
+            IntPredicate isDefault) {
+        this.destination = destination;
+        positions = new int[named.size()];
+        var assigned = new BitSet();
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = destination.basePosition(named.get(i));
+            if (assigned.get(positions[i]))
+                throw SqlErrors.of(
+                        SqlState.SYNTAX_ERROR,
+                        "multiple assignments to same column \"%s\"",
+                        destination.relation().base().columns().get(positions[i]).name());
+            assigned.set(positions[i]);
+            TableColumn column = destination.column(positions[i]).orElse(null);
+            if (column == null) continue;
+            boolean identity = column.defaultValue() instanceof ColumnDefault.Identity;
+            if (identity && overriding == Dml.Overriding.USER_VALUE) positions[i] = -1;
+            if (!TargetColumns.isGeneratedAlways(column)
+                    || isDefault.test(i)
+                    || (identity && overriding != Dml.Overriding.NONE)) continue;
+            SqlException error =
+                    TargetColumns.generatedAlways(
+                            "cannot insert a non-DEFAULT value into column \"%s\"", column);
+            throw identity ? error.withHint("Use OVERRIDING SYSTEM VALUE to override.") : error;
+        }
+    }
+
+    /// The complete row.
+    @Nullable Object[] row(@Nullable Object[] values, RowChanges changes, Execution execution) {
+        @Nullable Object[] row = changes.newRow();
+        for (int i = 0; i < positions.length; i++)
+            if (positions[i] >= 0) row[positions[i]] = values[i];
+        destination.complete(row, changes, execution);
+        return row;
+    }
+}

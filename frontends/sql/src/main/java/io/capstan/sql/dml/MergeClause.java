@@ -1,0 +1,115 @@
+package io.capstan.sql.dml;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.MergeJoinPlan;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.RowMarkers;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.table.write.RowChanges;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One WHEN clause of MERGE, over the rows of its join.
+final class MergeClause {
+    private final Dml.When syntax;
+    private final Destination destination;
+    private final @Nullable RowExpression condition;
+    private final @Nullable SetClause set;
+    private final @Nullable InsertColumns given;
+
+    /// Null stands for DEFAULT.
+    private final List<@Nullable RowExpression> values = new ArrayList<>();
+
+    MergeClause(Dml.When syntax, Destination table, MergeJoinPlan join) {
+        this.syntax = syntax;
+        RowScope scope = syntax.matched() ? join.rows().scope() : join.sourceScope();
+        destination = table.forOperation(operation().orElse(WriteOperation.INSERT));
+        condition =
+                syntax.condition() == null
+                        ? null
+                        : scope.condition(syntax.condition(), Clause.MERGE_WHEN);
+        set =
+                syntax.action() instanceof Dml.MergeAction.Update update
+                        ? new SetClause(destination, scope, update.assignments())
+                        : null;
+        given =
+                syntax.action() instanceof Dml.MergeAction.Insert insert
+                        ? bindValues(insert, scope)
+                        : null;
+    }
+
+    private InsertColumns bindValues(Dml.MergeAction.Insert insert, RowScope scope) {
+        Relation table = destination.relation().base();
+        List<Integer> positions = TargetColumns.positions(table, insert.columns());
+        List<Expr> row = insert.values();
+        if (row.size() > positions.size())
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "INSERT has more expressions than target columns")
+                    .at(Exprs.start(row.get(positions.size())));
+        if (row.size() < insert.columns().size())
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "INSERT has more target columns than expressions")
+                    .at(insert.columns().get(row.size()).position());
+        for (Expr value : row)
+            values.add(
+                    value instanceof Expr.Default
+                            ? null
+                            : scope.assignment(
+                                    value,
+                                    table.columns().get(positions.get(values.size())),
+                                    Clause.VALUES));
+        return new InsertColumns(
+                destination,
+                positions.subList(0, row.size()),
+                insert.overriding(),
+                i -> row.get(i) instanceof Expr.Default);
+    }
+
+    /// Empty for DO NOTHING.
+    Optional<WriteOperation> operation() {
+        return switch (syntax.action()) {
+            case Dml.MergeAction.Insert _ -> Optional.of(WriteOperation.INSERT);
+            case Dml.MergeAction.Update _ -> Optional.of(WriteOperation.UPDATE);
+            case Dml.MergeAction.Delete _ -> Optional.of(WriteOperation.DELETE);
+            case Dml.MergeAction.Nothing _ -> Optional.empty();
+        };
+    }
+
+    List<Integer> assignedColumns() {
+        return set == null ? List.of() : set.columns();
+    }
+
+    boolean appliesTo(@Nullable Object[] input, boolean matched, Execution execution) {
+        return syntax.matched() == matched
+                && (condition == null
+                        || Objects.equals(condition.evaluate(execution, input), true));
+    }
+
+    RowChange change(@Nullable Object[] input, RowChanges changes, Execution execution) {
+        if (given == null)
+            return new RowChange(
+                    Arrays.copyOf(input, destination.width()),
+                    set == null ? null : set.apply(execution, input, changes));
+        @Nullable Object[] row = new Object[values.size()];
+        for (int i = 0; i < row.length; i++) {
+            RowExpression value = values.get(i);
+            row[i] = value == null ? RowMarkers.DEFAULT : value.evaluate(execution, input);
+        }
+        return new RowChange(null, given.row(row, changes, execution));
+    }
+}

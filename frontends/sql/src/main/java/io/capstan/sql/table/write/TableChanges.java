@@ -1,0 +1,92 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.sql.schema.WriteOperation;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The changes to one stored table: BEFORE triggers, checks, the write, and the events for AFTER
+/// triggers, in that order.
+public final class TableChanges implements RowChanges {
+    private final WritableTable table;
+    private final WriteContext context;
+    private final StatementWrites writes;
+    private final List<RowCheck> checks;
+    private @Nullable RowRules rules;
+    private @Nullable Consumer<List<@Nullable Object[]>> load;
+
+    /// `assigned` has the positions of the columns that an UPDATE names.
+    public TableChanges(
+            WritableTable table,
+            WriteOperation operation,
+            WriteContext context,
+            List<Integer> assigned,
+            List<RowCheck> checks) {
+        this.table = table;
+        this.context = context;
+        this.writes = context.writes();
+        this.checks = checks;
+    }
+
+    @Override
+    public @Nullable Object[] newRow() {
+        return rules().newRow();
+    }
+
+    @Override
+    public void complete(@Nullable Object[] row) {
+        rules().complete(row);
+    }
+
+    private RowRules rules() {
+        if (rules == null) rules = new RowRules(table, context);
+        return rules;
+    }
+
+    @Override
+    public void start(boolean manyInserts) {
+        if (manyInserts) load = writes.inserter(table, true);
+        else if (rules == null) rules = writer().rules();
+        else writer();
+    }
+
+    public TableWriter writer() {
+        return writes.writer(table);
+    }
+
+    @Override
+    public List<@Nullable RowChange> apply(List<RowChange> changes) {
+        write(changes);
+        return Collections.<@Nullable RowChange>unmodifiableList(changes);
+    }
+
+    /// Fires the BEFORE triggers of one row. Returns what is left of the change, if anything.
+    public @Nullable RowChange prepare(RowChange change) {
+        return change;
+    }
+
+    /// Carries out changes that are [prepared][#prepare].
+    public void write(List<RowChange> changes) {
+        for (RowCheck check : checks) changes.forEach(check::beforeWrite);
+        if (load == null) writer().apply(changes);
+        else load.accept(changes.stream().map(RowChange::result).toList());
+        if (checks.isEmpty()) return;
+        for (RowChange change : changes) checks.forEach(check -> check.afterWrite(change));
+    }
+
+    @Override
+    public boolean hasWritten(@Nullable Object[] row) {
+        return writer().hasWritten(row);
+    }
+
+    @Override
+    public void lookUp(List<@Nullable Object[]> rows) {
+        writer().lookUp(rows);
+    }
+
+    @Override
+    public void endBatch() {
+        if (load == null) writer().endBatch();
+    }
+}

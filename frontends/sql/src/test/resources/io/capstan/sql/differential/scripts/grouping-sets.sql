@@ -1,0 +1,38 @@
+CREATE TABLE sales (id int PRIMARY KEY, city text, brand text, size int, amount int);
+INSERT INTO sales VALUES (1, 'Oslo', 'a', 1, 10), (2, 'Oslo', 'b', 2, 20), (3, 'Rome', 'a', 1, 5), (4, NULL, 'b', 3, 7), (5, 'Rome', 'a', 2, NULL);
+CREATE TABLE nothing (a int, b int);
+SELECT city, brand, sum(amount), count(*) FROM sales GROUP BY ROLLUP (city, brand);
+SELECT city, brand, grouping(city, brand), grouping(brand), count(city) FROM sales GROUP BY CUBE (city, brand) ORDER BY 3, 1, 2; -- ordered
+SELECT city, brand, size, sum(amount) FROM sales GROUP BY city, GROUPING SETS ((brand, size), size, ());
+SELECT city, brand, size FROM sales GROUP BY ROLLUP (city, (brand, size));
+SELECT city, brand, count(*) FROM sales GROUP BY ROLLUP (city), ROLLUP (city, brand);
+SELECT city, brand, count(*) FROM sales GROUP BY DISTINCT ROLLUP (city), ROLLUP (city, brand);
+SELECT city FROM sales GROUP BY ALL GROUPING SETS (city, GROUPING SETS (city, CUBE (brand)), ());
+SELECT size + 1, (size + 1) * 2, grouping(size + 1), sum(size + 1) FROM sales GROUP BY ROLLUP (size + 1);
+SELECT upper(city) AS c, sum(amount) FROM sales GROUP BY ROLLUP (c) ORDER BY c, 2; -- ordered
+SELECT city, size % 2, count(*) FROM sales GROUP BY CUBE (1, 2);
+SELECT city, sum(amount) FROM sales GROUP BY ROLLUP (city) HAVING city IS NULL;
+SELECT city, sum(amount) FROM sales GROUP BY ROLLUP (city) HAVING grouping(city) = 1;
+SELECT * FROM (SELECT city, sum(amount) FROM sales GROUP BY ROLLUP (city)) s WHERE city IS NULL;
+SELECT city, rank() OVER (PARTITION BY grouping(city) ORDER BY sum(amount)) FROM sales GROUP BY ROLLUP (city);
+SELECT city, count(DISTINCT brand), string_agg(brand, ',' ORDER BY id) FILTER (WHERE size < 3) FROM sales GROUP BY CUBE (city);
+SELECT city, (SELECT grouping(city)), (SELECT city || '!') FROM sales GROUP BY ROLLUP (city);
+SELECT a, count(*) FROM nothing GROUP BY ROLLUP (a);
+SELECT count(*) FROM nothing GROUP BY GROUPING SETS ((), (), (a));
+SELECT 1 FROM nothing GROUP BY ();
+SELECT min(id) FROM sales GROUP BY GROUPING SETS ((), ());
+SELECT city, grouping(city) FROM sales GROUP BY city;
+SELECT id, city FROM sales GROUP BY id, ROLLUP (brand);
+SELECT id, city FROM sales GROUP BY ROLLUP (id);
+SELECT k, count(*) FROM (SELECT 'k'::text AS k FROM sales) s GROUP BY ROLLUP (k);
+SELECT DISTINCT city FROM sales GROUP BY CUBE (city, brand);
+SELECT v, s.* FROM (VALUES (1), (2)) t(v), LATERAL (SELECT brand, sum(amount + v) FROM sales GROUP BY ROLLUP (brand)) s;
+SELECT grouping(amount) FROM sales GROUP BY ROLLUP (city);
+SELECT grouping(city) FROM sales;
+SELECT city FROM sales WHERE grouping(city) = 0 GROUP BY city;
+SELECT sum(grouping(city)) FROM sales GROUP BY city;
+SELECT 1 FROM sales GROUP BY ROLLUP (sum(amount));
+SELECT 1 FROM sales GROUP BY CUBE (id, id, id, id, id, id, id, id, id, id, id, id, id);
+SELECT city FROM sales GROUP BY ROLLUP (city) FOR UPDATE;
+CREATE VIEW totals AS SELECT city, grouping(city) AS total, sum(amount) FROM sales GROUP BY ROLLUP (city);
+SELECT * FROM totals WHERE total = 1;

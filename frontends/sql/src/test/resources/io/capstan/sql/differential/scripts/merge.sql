@@ -1,0 +1,53 @@
+CREATE TABLE stock (item int PRIMARY KEY, count int NOT NULL DEFAULT 1 CHECK (count < 1000), twice int GENERATED ALWAYS AS (count * 2) STORED);
+CREATE TABLE moves (item int, delta int);
+INSERT INTO stock VALUES (1, 10), (2, 20), (3, 30);
+INSERT INTO moves VALUES (1, 5), (2, -20), (4, 7), (5, 0);
+MERGE INTO stock s USING moves m ON s.item = m.item
+WHEN MATCHED AND s.count + delta = 0 THEN DELETE
+WHEN MATCHED THEN UPDATE SET count = s.count + delta
+WHEN NOT MATCHED AND delta = 0 THEN DO NOTHING
+WHEN NOT MATCHED THEN INSERT VALUES (m.item, delta);
+SELECT * FROM stock;
+MERGE INTO stock USING (VALUES (8), (1)) v(i) ON item = i WHEN NOT MATCHED THEN INSERT (item, count) VALUES (i, DEFAULT);
+MERGE INTO stock USING (VALUES (1), (1)) v(i) ON item = i WHEN MATCHED THEN UPDATE SET count = 0;
+MERGE INTO stock USING (VALUES (1), (1)) v(i) ON item = i WHEN MATCHED THEN DELETE;
+MERGE INTO stock USING (VALUES (1), (1)) v(i) ON item = i WHEN MATCHED THEN DO NOTHING;
+MERGE INTO stock USING (VALUES (9), (9)) v(i) ON item = i WHEN NOT MATCHED THEN INSERT VALUES (i);
+MERGE INTO stock USING (VALUES (1)) v(i) ON item = i WHEN MATCHED THEN UPDATE SET count = 5000;
+MERGE INTO stock USING (VALUES (1)) v(i) ON item = i WHEN MATCHED THEN UPDATE SET item = 11, count = DEFAULT;
+WITH wanted AS (SELECT 3 AS i) MERGE INTO stock USING wanted ON item = i WHEN MATCHED AND EXISTS (SELECT FROM moves) THEN UPDATE SET (item, count) = (SELECT 13, max(delta) FROM moves);
+MERGE INTO stock t USING moves a JOIN moves b USING (item) ON t.item = a.item WHEN MATCHED THEN UPDATE SET count = a.delta + b.delta;
+MERGE INTO stock t USING generate_series(20, 22) g ON false WHEN NOT MATCHED THEN INSERT VALUES (g, g);
+MERGE INTO stock t USING stock s ON t.item = s.item + 1 WHEN MATCHED THEN UPDATE SET count = s.count;
+SELECT * FROM stock;
+MERGE INTO stock USING stock ON true WHEN MATCHED THEN DELETE;
+MERGE INTO stock s USING moves m ON true WHEN MATCHED THEN DELETE WHEN MATCHED THEN DO NOTHING;
+MERGE INTO stock s USING moves m ON s.item = m.item WHEN NOT MATCHED THEN INSERT VALUES (s.item);
+MERGE INTO stock s USING moves m ON s.item = m.item WHEN NOT MATCHED AND s.item = 1 THEN DO NOTHING;
+MERGE INTO stock s USING moves m ON s.item = m.item WHEN MATCHED THEN INSERT DEFAULT VALUES;
+MERGE INTO stock s USING moves m ON s.item = m.item WHEN NOT MATCHED THEN INSERT DEFAULT VALUES;
+MERGE INTO stock s USING moves m ON s.item = m.item WHEN MATCHED AND count(*) > 1 THEN DELETE;
+MERGE INTO stock s USING moves m ON s.item = m.item WHEN MATCHED THEN UPDATE SET twice = 1;
+MERGE INTO stock s USING (SELECT s.item) m ON true WHEN MATCHED THEN DELETE;
+WITH m AS (MERGE INTO stock s USING moves m ON true WHEN MATCHED THEN DELETE) SELECT 1;
+COPY (MERGE INTO stock s USING moves m ON true WHEN MATCHED THEN DELETE) TO STDOUT;
+CREATE VIEW stock_view AS SELECT * FROM stock;
+MERGE INTO stock_view s USING moves m ON true WHEN MATCHED THEN DELETE;
+PREPARE put(int, int) AS MERGE INTO moves USING (SELECT $1 AS i) v ON item = i WHEN MATCHED THEN UPDATE SET delta = $2 WHEN NOT MATCHED THEN INSERT VALUES (i, $2);
+EXECUTE put(1, 100);
+EXECUTE put(50, 100);
+SELECT * FROM moves;
+CREATE TABLE ranged (k int, v text) PARTITION BY RANGE (k);
+CREATE TABLE low PARTITION OF ranged FOR VALUES FROM (0) TO (3);
+CREATE TABLE high (v text, k int);
+ALTER TABLE ranged ATTACH PARTITION high FOR VALUES FROM (3) TO (100);
+INSERT INTO ranged VALUES (1, 'a'), (2, 'b'), (4, 'c');
+MERGE INTO ranged r USING moves ON k = item WHEN MATCHED AND k = 4 THEN DELETE WHEN MATCHED THEN UPDATE SET k = k + 1 WHEN NOT MATCHED THEN INSERT VALUES (item, 'new');
+SELECT tableoid::regclass, * FROM ranged;
+CREATE TABLE parent (k int, v int);
+CREATE TABLE child (extra int DEFAULT 3) INHERITS (parent);
+INSERT INTO child VALUES (1, 1);
+MERGE INTO parent USING moves ON k = item WHEN MATCHED THEN UPDATE SET v = delta WHEN NOT MATCHED THEN INSERT VALUES (item, 0);
+MERGE INTO ONLY parent USING moves ON k = item WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT VALUES (item, -1);
+SELECT tableoid::regclass, * FROM parent;
+SELECT * FROM child;
