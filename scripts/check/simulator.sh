@@ -24,6 +24,8 @@ three-phase   1    6 raft --ops 300 --workload sql-3pc --reshard
 sql           1  300 raft --ops 400 --workload sql
 sql           1   40 raft --ops 200 --workload sql-sessions
 sql           1   40 raft --ops 200 --reshard --workload sql-sessions
+sql           1   40 raft --ops 300 --workload sql-objects
+sql           1   20 raft --ops 300 --reshard --workload sql-objects
 staged        1  100 raft --ops 200 --reshard --workload sql-staged
 staged        1   10 raft --ops 200 --reshard --policy partitioning=directory --workload sql-staged
 staged        1    8 paxos --ops 200 --workload sql-staged

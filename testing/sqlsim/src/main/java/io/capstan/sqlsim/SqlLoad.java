@@ -23,6 +23,7 @@ import io.capstan.sqlsim.program.ListAppend;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Migrations;
 import io.capstan.sqlsim.program.MovingKeys;
+import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.ParentsAndChildren;
 import io.capstan.sqlsim.program.Program;
 import io.capstan.sqlsim.program.Restores;
@@ -82,6 +83,7 @@ final class SqlLoad implements ClientLoad {
     private final Restores restores;
     private final Splits splits;
     private final boolean changesPolicies;
+    private final boolean needsNewestVersion;
     private final int planned;
     private int tables;
     private int started;
@@ -97,7 +99,7 @@ final class SqlLoad implements ClientLoad {
             ExternalWorkload.Run simulation,
             SqlRun run,
             boolean hasDirectories,
-            boolean runsSessionPrograms) {
+            SqlPlan.Programs chosen) {
         this.simulation = simulation;
         this.run = run;
         world = simulation.world();
@@ -105,9 +107,13 @@ final class SqlLoad implements ClientLoad {
         nodes = new SqlNodes(world, run, this::reportDefect);
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
-        if (runsSessionPrograms) {
+        needsNewestVersion = hasDirectories || chosen == SqlPlan.Programs.OBJECTS;
+        if (chosen != SqlPlan.Programs.USUAL) {
             programs.subList(1, programs.size()).clear();
-            programs.addAll(SessionPrograms.all());
+            programs.addAll(
+                    chosen == SqlPlan.Programs.SESSIONS
+                            ? SessionPrograms.all()
+                            : ObjectPrograms.all());
         }
         tenants.ifPresent(programs::add);
         if (run.stages()) programs.add(new ManyRows());
@@ -162,7 +168,7 @@ final class SqlLoad implements ClientLoad {
                 database,
                 attempt -> {
                     // A new cluster raises its version only after a while.
-                    if (tenants.isPresent()) attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+                    if (needsNewestVersion) attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
                     attempt.begin();
                     attempt.execute("DROP SCHEMA public CASCADE");
                     attempt.execute("CREATE SCHEMA public");

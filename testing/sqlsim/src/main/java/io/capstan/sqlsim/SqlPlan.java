@@ -20,6 +20,7 @@ import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sqlsim.program.ManyRows;
+import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.SessionPrograms;
 import io.capstan.sqlsim.program.Splits;
@@ -38,19 +39,38 @@ import java.util.stream.Stream;
 /// @param hasDirectories whether it also has a directory table, whose partitions move
 /// @param threePhase whether most sessions commit in three phases
 /// @param stages whether most sessions stage even a few writes
-/// @param runsSessionPrograms whether the [SessionPrograms] replace all others but the bank
+/// @param programs which programs run beside the bank
 public record SqlPlan(
         Optional<Isolation> isolation,
         boolean reshards,
         boolean hasDirectories,
         boolean threePhase,
         boolean stages,
-        boolean runsSessionPrograms)
+        Programs programs)
         implements ExternalWorkload {
+    /// The usual programs, the [SessionPrograms] or the [ObjectPrograms].
+    public enum Programs {
+        USUAL(NAME),
+        SESSIONS("sql-sessions"),
+        OBJECTS("sql-objects");
+
+        private final String workload;
+
+        Programs(String workload) {
+            this.workload = workload;
+        }
+
+        static Programs of(String workload) {
+            return Stream.of(values())
+                    .filter(each -> each.workload.equals(workload))
+                    .findFirst()
+                    .orElse(USUAL);
+        }
+    }
+
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
     private static final String STAGED_NAME = "sql-staged";
-    private static final String SESSIONS_NAME = "sql-sessions";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `sagas`, `nodes`,
     /// `nodes-healing`, `feeds` and `regions`.
@@ -69,7 +89,7 @@ public record SqlPlan(
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME)
                 && !workload.equals(THREE_PHASE_NAME)
-                && !workload.equals(SESSIONS_NAME)
+                && Programs.of(workload) == Programs.USUAL
                 && !workload.equals(STAGED_NAME))
             return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
@@ -81,7 +101,7 @@ public record SqlPlan(
                         overrides.hasDirectories(),
                         workload.equals(THREE_PHASE_NAME),
                         workload.equals(STAGED_NAME),
-                        workload.equals(SESSIONS_NAME)));
+                        Programs.of(workload)));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -106,8 +126,14 @@ public record SqlPlan(
 
     @Override
     public List<CoverageMark> marks() {
-        List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
-        if (runsSessionPrograms) marks = new ArrayList<>(List.of(SessionPrograms.Mark.values()));
+        List<CoverageMark> marks =
+                new ArrayList<>(
+                        List.of(
+                                switch (programs) {
+                                    case USUAL -> SqlMark.values();
+                                    case SESSIONS -> SessionPrograms.Mark.values();
+                                    case OBJECTS -> ObjectPrograms.Mark.values();
+                                }));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));
         if (stages) marks.addAll(List.of(ManyRows.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
@@ -130,15 +156,13 @@ public record SqlPlan(
                 run,
                 new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages),
                 hasDirectories,
-                runsSessionPrograms);
+                programs);
     }
 
     @Override
     public String toString() {
         return "--workload "
-                + (threePhase
-                        ? THREE_PHASE_NAME
-                        : stages ? STAGED_NAME : runsSessionPrograms ? SESSIONS_NAME : NAME)
+                + (threePhase ? THREE_PHASE_NAME : stages ? STAGED_NAME : programs.workload)
                 + isolation.map(level -> " --isolation " + level.label()).orElse("");
     }
 }

@@ -96,6 +96,7 @@ final class SimOptions {
                             + " '3pc' and 'sql-3pc' for transactions and SQL with three-phase commits;"
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
+                            + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"

@@ -90,6 +90,16 @@ final class StatisticsViews {
     static float analyzedRows(CatalogObjects objects, RelationInfo relation) {
         if (relation instanceof RelationInfo.Index index && index.definition().predicate() == null)
             return analyzedRows(objects, index.table());
+        if (relation instanceof RelationInfo.Table table
+                && table.definition().isPartitioned()
+                && current(objects, table).isPresent())
+            return (float)
+                    objects.catalog().children(table.oid()).stream()
+                            .mapToDouble(partition ->
+                                    Math.max(
+                                            0,
+                                            analyzedRows(objects, objects.table(partition.oid()))))
+                            .sum();
         return relation instanceof RelationInfo.Table table
                 ? current(objects, table).map(summary -> (float) summary.rows()).orElse(-1f)
                 : -1;

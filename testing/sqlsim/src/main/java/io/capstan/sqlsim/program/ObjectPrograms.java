@@ -1,0 +1,22 @@
+package io.capstan.sqlsim.program;
+
+import io.capstan.core.trace.CoverageMark;
+import java.util.List;
+
+/// The programs of the workload `sql-objects`, whose schemas have more than plain tables, and
+/// change while sessions on other nodes use them.
+public final class ObjectPrograms {
+    /// What a campaign of it must have committed at least once.
+    public enum Mark implements CoverageMark {
+        ROW_CHANGED_PARTITION,
+        PARTITION_ATTACHED,
+        PARTITION_DETACHED,
+        KEYS_SWAPPED
+    }
+
+    private ObjectPrograms() {}
+
+    public static List<Program> all() {
+        return List.of(new Parcels(), new Rankings());
+    }
+}
