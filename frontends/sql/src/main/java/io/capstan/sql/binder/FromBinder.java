@@ -65,7 +65,16 @@ final class FromBinder {
     BoundFrom bind(FromItem item, Place place) {
         state.countTable();
         return switch (item) {
-            case FromItem.Table table -> tableName(table, place);
+            case FromItem.Table table ->
+                    table.sample() == null
+                            ? tableName(table, place)
+                            : new SampleBinder(
+                                            new ExpressionBinder(
+                                                    state,
+                                                    scopeOf(place.lateral()),
+                                                    Clause.FROM_FUNCTION),
+                                            table.sample())
+                                    .apply(tableName(table, place), table.name());
             case FromItem.Subquery subquery -> subquery(subquery, place);
             case FromItem.Function function -> function(function, place);
             case FromItem.Join join -> join(join, place);

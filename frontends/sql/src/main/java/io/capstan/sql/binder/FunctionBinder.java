@@ -67,6 +67,7 @@ record FunctionBinder(ExpressionBinder binder) {
     }
 
     Expression bind(Expr.FunctionCall call) {
+        if (OrderedSetBinder.handles(call)) return new OrderedSetBinder(binder, call).bind();
         BindingState.Mark mark = binder.state().mark();
         List<Operand> operands = binder.operands(NamedArguments.inOrder(call));
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
@@ -163,14 +164,19 @@ record FunctionBinder(ExpressionBinder binder) {
             List<Expression> arguments,
             Expression filter,
             BindingState.Mark mark) {
-        var aggregate =
+        return aggregate(
                 new AggregateCall(
                         function,
                         arguments,
                         call.distinct(),
                         inputOrder(call, arguments),
                         filter,
-                        binder.state().slots.allocate());
+                        binder.state().slots.allocate()),
+                call,
+                mark);
+    }
+
+    Expression aggregate(AggregateCall aggregate, Expr.FunctionCall call, BindingState.Mark mark) {
         BindingState state = binder.state();
         SlotValue newest =
                 Expressions.references(aggregate.inputs()).stream()

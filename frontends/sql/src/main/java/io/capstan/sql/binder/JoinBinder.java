@@ -100,6 +100,17 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
             equalities.add(state.use(state.coercions.operator("=", a.operand(), b.operand())));
             columns.add(merge(a, b));
         }
+        if (join.usingAlias() != null) {
+            var merged =
+                    new ScopeTable(
+                            join.usingAlias(),
+                            null,
+                            List.copyOf(columns),
+                            List.copyOf(columns),
+                            ScopeTable.WholeRow.RECORD,
+                            null);
+            both = both.and(new VisibleNames(List.of(merged), List.of()));
+        }
         both.columns().stream()
                 .filter(column -> !names.contains(column.name()))
                 .forEach(columns::add);

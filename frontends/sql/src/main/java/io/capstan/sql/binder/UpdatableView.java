@@ -72,6 +72,8 @@ public record UpdatableView(View view, Relation below, List<Origin> columns) {
                         && select.from().getFirst() instanceof FromItem.Table
                         && !(binder.scope().names().tables().getFirst().relation()
                                 instanceof VirtualTable);
+        if (single && ((FromItem.Table) select.from().getFirst()).sample() != null)
+            return containing("TABLESAMPLE");
         return single ? Optional.empty() : refused("do not select from a single table or view");
     }
 

@@ -75,7 +75,17 @@ final class WithBinder {
             }
         }
         state.descend(1);
-        for (With.CommonTable table : with.tables()) {
+        for (With.CommonTable written : with.tables()) {
+            With.CommonTable table =
+                    written.search() == null && written.cycle() == null
+                            ? written
+                            : SearchAndCycle.expand(
+                                    written,
+                                    with.recursive(),
+                                    state,
+                                    scopeWithoutRecursion(
+                                            written,
+                                            "must not appear within its non-recursive term"));
             bound.add(
                     table.statement() instanceof Query query
                             ? query(table, query)

@@ -12,7 +12,6 @@ final class UnsupportedFunctions {
                             "|",
                             "@@|@\\?|\\w*to_ts(vector|query)|ts_\\w+|setweight",
                             "jsonb_path_\\w+|jsonb?_(populate|to)_record(set)?|jsonb?_object|jsonb_set_lax",
-                            "percentile_(cont|disc)|mode|corr|covar_(pop|samp)|regr_\\w+",
                             "(int4|int8|num|ts|tstz|date)(multi)?range|range_\\w+|enum_\\w+|xml\\w+|xpath\\w*",
                             "lo_\\w+",
                             "json_strip_nulls|regexp_instr|to_number",

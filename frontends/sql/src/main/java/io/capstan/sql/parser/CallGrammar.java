@@ -27,7 +27,7 @@ final class CallGrammar {
     }
 
     static Expr withFilterAndWindow(Tokens in, Expr.FunctionCall call) {
-        in.refuse("within", "WITHIN GROUP");
+        List<SortKey> within = in.at("within") ? withinGroup(in, call) : List.of();
         Expr filter = null;
         if (in.acceptPhrase("filter", "(", "where")) {
             filter = ExpressionGrammar.expression(in);
@@ -39,9 +39,22 @@ final class CallGrammar {
                 call.arguments(),
                 call.star(),
                 call.distinct(),
-                call.orderBy(),
+                within.isEmpty() ? call.orderBy() : within,
                 filter,
-                over);
+                over,
+                !within.isEmpty());
+    }
+
+    private static List<SortKey> withinGroup(Tokens in, Expr.FunctionCall call) {
+        int position = in.position();
+        in.expect("within", "group", "(");
+        if (!in.at("order")) throw in.syntaxError();
+        List<SortKey> keys = SortGrammar.orderBy(in);
+        in.expect(")");
+        if (!call.orderBy().isEmpty())
+            throw Tokens.error("cannot use multiple ORDER BY clauses with WITHIN GROUP", position);
+        if (call.distinct()) throw Tokens.error("cannot use DISTINCT with WITHIN GROUP", position);
+        return keys;
     }
 
     /// A call whose name has no schema, or null if something else comes next.

@@ -52,7 +52,7 @@ final class FromGrammar {
 
     private static Join join(Tokens in, FromItem left) {
         if (in.acceptPhrase("cross", "join")) {
-            return new Join(JoinKind.INNER, left, operand(in), false, null, List.of(), null);
+            return new Join(JoinKind.INNER, left, operand(in), false, null, List.of(), null, null);
         }
         boolean natural = in.accept("natural");
         JoinKind kind = in.at("join") ? JoinKind.INNER : in.expectConstant(JoinKind.class);
@@ -61,17 +61,25 @@ final class FromGrammar {
         }
         in.expect("join");
         if (natural) {
-            return new Join(kind, left, operand(in), true, null, List.of(), null);
+            return new Join(kind, left, operand(in), true, null, List.of(), null, null);
         }
         FromItem right = item(in);
         if (in.accept("on")) {
             return new Join(
-                    kind, left, right, false, ExpressionGrammar.expression(in), List.of(), null);
+                    kind,
+                    left,
+                    right,
+                    false,
+                    ExpressionGrammar.expression(in),
+                    List.of(),
+                    null,
+                    null);
         }
         in.expect("using");
         List<String> columns = NameGrammar.columns(in);
-        in.refuse("as", "an alias for USING");
-        return new Join(kind, left, right, false, null, columns, null);
+        String usingAlias =
+                !SystemTimeGrammar.isAt(in) && in.accept("as") ? NameGrammar.name(in) : null;
+        return new Join(kind, left, right, false, null, columns, usingAlias, null);
     }
 
     static FromItem operand(Tokens in) {
@@ -140,6 +148,7 @@ final class FromGrammar {
                             join.natural(),
                             join.on(),
                             join.using(),
+                            join.usingAlias(),
                             alias(in, NameGrammar::name));
         };
     }
@@ -156,8 +165,16 @@ final class FromGrammar {
 
     private static FromItem table(Tokens in, QualifiedName name) {
         Alias alias = alias(in, NameGrammar::name);
-        in.refuse("tablesample", "TABLESAMPLE");
-        return new FromItem.Table(name, alias);
+        return new FromItem.Table(name, alias, in.accept("tablesample") ? sample(in) : null);
+    }
+
+    private static FromItem.Sample sample(Tokens in) {
+        QualifiedName method = NameGrammar.qualified(in);
+        List<Expr> arguments = in.parenthesizedList(ExpressionGrammar::expression);
+        return new FromItem.Sample(
+                method,
+                arguments,
+                in.accept("repeatable") ? in.parenthesized(ExpressionGrammar::expression) : null);
     }
 
     private static FromItem function(Tokens in, Expr call) {

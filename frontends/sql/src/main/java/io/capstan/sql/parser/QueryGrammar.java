@@ -54,8 +54,14 @@ final class QueryGrammar {
             in.expect("materialized");
         }
         Statement statement = in.parenthesized(DmlGrammar::queryOrDml);
-        in.refuseAny("WITH ...", "search", "cycle");
-        return new With.CommonTable(name, columns, materialized, statement, position);
+        return new With.CommonTable(
+                name,
+                columns,
+                materialized,
+                statement,
+                RecursionGrammar.search(in),
+                RecursionGrammar.cycle(in),
+                position);
     }
 
     private static Query complete(Tokens in, @Nullable With with, Query first) {

@@ -1,5 +1,7 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.IndexElement;
 import io.capstan.sql.syntax.QualifiedName;
@@ -33,9 +35,24 @@ final class SortGrammar {
 
     private static SortKey sortKey(Tokens in) {
         Expr expr = ExpressionGrammar.expression(in);
-        in.refuse("using", "ORDER BY ... USING");
-        boolean descending = descending(in);
+        boolean descending = in.accept("using") ? isDescendingOperator(in) : descending(in);
         return new SortKey(expr, descending, nullsFirst(in, descending));
+    }
+
+    /// All text sorts by code point, so the operators for patterns order it as the plain ones do.
+    private static boolean isDescendingOperator(Tokens in) {
+        boolean qualified = in.acceptPhrase("operator", "(");
+        if (qualified && in.accept("pg_catalog")) in.expect(".");
+        Token operator = in.nextIf(in.current().value().matches("[-+*/<>=~!@#%^&|`?]+"));
+        if (qualified) in.expect(")");
+        if (operator.value().matches("[<>]|~[<>]~")) return operator.value().contains(">");
+        throw SqlErrors.of(
+                        SqlState.WRONG_OBJECT_TYPE,
+                        "operator %s is not a valid ordering operator",
+                        operator.value())
+                .withHint(
+                        "Ordering operators must be \"<\" or \">\" members of btree operator families.")
+                .at(operator.position());
     }
 
     private static Expr columnOrCall(Tokens in) {

@@ -133,8 +133,20 @@ public sealed interface Expr {
             boolean distinct,
             List<SortKey> orderBy,
             @Nullable Expr filter,
-            @Nullable Window over)
+            @Nullable Window over,
+            boolean withinGroup)
             implements Expr {
+        public FunctionCall(
+                QualifiedName name,
+                List<Expr> arguments,
+                boolean star,
+                boolean distinct,
+                List<SortKey> orderBy,
+                @Nullable Expr filter,
+                @Nullable Window over) {
+            this(name, arguments, star, distinct, orderBy, filter, over, false);
+        }
+
         public static FunctionCall of(QualifiedName name, List<Expr> arguments) {
             return new FunctionCall(name, arguments, false, false, List.of(), null, null);
         }

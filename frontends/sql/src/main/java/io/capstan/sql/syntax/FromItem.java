@@ -8,7 +8,15 @@ public sealed interface FromItem {
     @Nullable Alias alias();
 
     /// A table, a view or a name from WITH.
-    record Table(QualifiedName name, @Nullable Alias alias) implements FromItem {}
+    record Table(QualifiedName name, @Nullable Alias alias, @Nullable Sample sample)
+            implements FromItem {
+        public Table(QualifiedName name, @Nullable Alias alias) {
+            this(name, alias, null);
+        }
+    }
+
+    /// `TABLESAMPLE method (arguments) [REPEATABLE (seed)]`.
+    record Sample(QualifiedName method, List<Expr> arguments, @Nullable Expr seed) {}
 
     /// `[LATERAL] (query) alias`.
     record Subquery(Query query, boolean lateral, Alias alias) implements FromItem {}
@@ -25,6 +33,7 @@ public sealed interface FromItem {
             boolean natural,
             @Nullable Expr on,
             List<String> using,
+            @Nullable String usingAlias,
             @Nullable Alias alias)
             implements FromItem {}
 

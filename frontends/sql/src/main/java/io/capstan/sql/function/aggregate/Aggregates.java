@@ -83,6 +83,7 @@ public final class Aggregates {
                 "bit_xor(T) T", FoldingAggregate.of(Long.class, (bits, a) -> bits ^ a.int8(0)));
         registerSums(registry);
         Variances.register(registry);
+        Regressions.register(registry);
         CollectingAggregates.register(registry.acceptingNulls());
     }
 

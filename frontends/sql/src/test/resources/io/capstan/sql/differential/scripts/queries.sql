@@ -1,0 +1,47 @@
+CREATE TABLE marks (id int PRIMARY KEY, class text, score int, took interval);
+INSERT INTO marks VALUES (1, 'a', 10, '1 h'), (2, 'a', 20, '2 h'), (3, 'a', 20, '4 h'), (4, 'b', 45, '1 day'), (5, 'b', NULL, NULL), (6, 'c', 3, '5 min');
+SELECT class, percentile_cont(0.3) WITHIN GROUP (ORDER BY score), percentile_disc(0.5) WITHIN GROUP (ORDER BY score DESC), mode() WITHIN GROUP (ORDER BY score) FROM marks GROUP BY ROLLUP (class);
+SELECT percentile_cont(ARRAY[0, 0.35, NULL, 1]) WITHIN GROUP (ORDER BY took), percentile_disc('{{0.1,0.2},{0.8,1}}'::float8[]) WITHIN GROUP (ORDER BY class) FILTER (WHERE id > 1) FROM marks;
+SELECT rank(20) WITHIN GROUP (ORDER BY score), dense_rank(45) WITHIN GROUP (ORDER BY score), percent_rank(20, 'a') WITHIN GROUP (ORDER BY score DESC, class), cume_dist(20.5) WITHIN GROUP (ORDER BY score NULLS FIRST) FROM marks;
+SELECT rank(1) WITHIN GROUP (ORDER BY score), cume_dist(1) WITHIN GROUP (ORDER BY score), mode() WITHIN GROUP (ORDER BY score) FROM marks WHERE false;
+SELECT p, percentile_cont(p) WITHIN GROUP (ORDER BY score) FROM marks, (VALUES (0.1::float8), (0.9)) v(p) GROUP BY p HAVING mode() WITHIN GROUP (ORDER BY id) = 1;
+SELECT rank(score) WITHIN GROUP (ORDER BY score) FROM marks;
+SELECT rank(1, 2) WITHIN GROUP (ORDER BY score) FROM marks;
+SELECT rank('x'::text) WITHIN GROUP (ORDER BY score) FROM marks;
+SELECT percentile_cont(2) WITHIN GROUP (ORDER BY score) FROM marks;
+SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY class) FROM marks;
+SELECT percentile_cont(0.5, 1) FROM marks;
+SELECT sum() WITHIN GROUP (ORDER BY score) FROM marks;
+SELECT mode() WITHIN GROUP (ORDER BY score) OVER () FROM marks;
+SELECT corr(score, id), covar_pop(score, id), covar_samp(score, id), regr_count(score, id), regr_slope(score, id), regr_intercept(score, id), regr_r2(score, id), regr_avgx(score, id), regr_avgy(score, id), regr_sxx(score, id), regr_syy(score, id), regr_sxy(score, id) FROM marks GROUP BY ROLLUP (class);
+SELECT covar_pop(1, 'inf'::float8), covar_samp(1, 2), regr_count(NULL, 1);
+SELECT id FROM marks ORDER BY score USING >, class USING ~<~, id USING OPERATOR(pg_catalog.<); -- ordered
+SELECT id FROM marks ORDER BY id USING =;
+SELECT j.*, j.id, a.score FROM marks a JOIN marks b USING (id) AS j WHERE j.id < 3;
+SELECT j.score FROM marks a JOIN marks b USING (id) AS j;
+SELECT 1 FROM marks a JOIN marks b USING (id) AS a;
+SELECT count(*) FROM marks TABLESAMPLE SYSTEM (100);
+SELECT m.id, s.id FROM marks m LEFT JOIN marks s TABLESAMPLE BERNOULLI (0) REPEATABLE (1) USING (id);
+SELECT p, (SELECT count(*) FROM marks TABLESAMPLE BERNOULLI (p)) FROM (VALUES (0), (100)) v(p);
+CREATE TABLE many AS SELECT g FROM generate_series(1, 2000) g;
+SELECT count(*) BETWEEN 400 AND 600 FROM many TABLESAMPLE BERNOULLI (25);
+SELECT g FROM many TABLESAMPLE BERNOULLI (25) REPEATABLE (7) EXCEPT SELECT g FROM many TABLESAMPLE BERNOULLI (25) REPEATABLE (7);
+SELECT * FROM marks TABLESAMPLE BERNOULLI (101);
+SELECT * FROM marks TABLESAMPLE BERNOULLI (NULL);
+SELECT * FROM marks TABLESAMPLE SYSTEM (1) REPEATABLE (NULL);
+SELECT * FROM marks TABLESAMPLE guess (1);
+WITH w AS (SELECT 1) SELECT * FROM w TABLESAMPLE SYSTEM (1);
+CREATE TABLE edges (a int, b int, label text);
+INSERT INTO edges VALUES (1, 2, 'x'), (1, 3, 'y'), (2, 4, 'z');
+WITH RECURSIVE walk AS (SELECT * FROM edges WHERE a = 1 UNION ALL SELECT e.* FROM edges e, walk w WHERE e.a = w.b) SEARCH DEPTH FIRST BY a, b SET place SELECT * FROM walk ORDER BY place; -- ordered
+WITH RECURSIVE walk (f, t) AS (SELECT a, b FROM edges UNION SELECT a, b FROM edges JOIN walk ON a = t) SEARCH BREADTH FIRST BY f, t SET place SELECT * FROM walk ORDER BY place; -- ordered
+INSERT INTO edges VALUES (4, 1, 'back');
+WITH RECURSIVE walk AS (SELECT * FROM edges WHERE a = 1 UNION ALL SELECT e.* FROM edges e, walk w WHERE e.a = w.b) CYCLE a, b SET again USING path SELECT * FROM walk;
+WITH RECURSIVE walk (n) AS (VALUES (0) UNION ALL SELECT (n + 1) % 3 FROM walk) SEARCH DEPTH FIRST BY n SET s CYCLE n SET again TO 'y' DEFAULT 'n' USING path SELECT * FROM walk;
+WITH RECURSIVE walk (n) AS (SELECT 0 UNION ALL SELECT * FROM walk) CYCLE n SET again USING path SELECT * FROM walk;
+WITH RECURSIVE walk (n) AS (SELECT 0 UNION ALL SELECT n FROM walk) CYCLE m SET again USING path SELECT * FROM walk;
+WITH RECURSIVE walk (n) AS (SELECT 0 UNION ALL SELECT n FROM walk) CYCLE n SET path USING path SELECT * FROM walk;
+WITH walk (n) AS (SELECT 0) SEARCH DEPTH FIRST BY n SET s SELECT * FROM walk;
+CREATE VIEW walks AS WITH RECURSIVE walk AS (SELECT * FROM edges WHERE a = 1 UNION ALL SELECT e.* FROM edges e, walk w WHERE e.a = w.b) CYCLE a SET again USING path SELECT a, b, again FROM walk;
+SELECT * FROM walks;
+SELECT length(pg_get_viewdef('walks')) > 0;
