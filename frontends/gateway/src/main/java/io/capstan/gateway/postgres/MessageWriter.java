@@ -179,7 +179,7 @@ final class MessageWriter {
     }
 
     void noticeResponse(Notice notice) {
-        beginReport('N', notice.severity().name(), notice.state(), notice.message());
+        beginReport('N', notice.severity().name(), notice.code(), notice.message());
         field('D', notice.detail());
         field('H', notice.hint());
         out.u8(0).end();
@@ -187,15 +187,18 @@ final class MessageWriter {
 
     void errorResponse(String severity, SqlException error) {
         String message = String.valueOf(error.getMessage());
-        beginReport('E', severity, error.state(), message);
+        beginReport('E', severity, error.code(), message);
         field('D', error.detail());
         field('H', error.hint());
         if (error.position() != SqlException.NO_POSITION)
             field('P', Integer.toString(error.position()));
+        if (error.internalQuery() != null) field('p', Integer.toString(error.internalPosition()));
+        field('q', error.internalQuery());
         field('W', error.context());
         field('s', error.schema());
         field('t', error.table());
         field('c', error.column());
+        field('d', error.dataType());
         field('n', error.constraint());
         // By this routine's name, pgjdbc and asyncpg know that they should prepare a statement
         // anew.
@@ -203,11 +206,11 @@ final class MessageWriter {
         out.u8(0).end();
     }
 
-    private void beginReport(char type, String severity, SqlState state, String message) {
+    private void beginReport(char type, String severity, String code, String message) {
         out.begin(type);
         field('S', severity);
         field('V', severity);
-        field('C', state.code());
+        field('C', code);
         field('M', message);
     }
 

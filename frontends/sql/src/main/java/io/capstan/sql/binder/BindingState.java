@@ -7,6 +7,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.Conjunct;
 import io.capstan.sql.plan.Planner;
 import io.capstan.sql.plan.SlotAllocator;
@@ -66,6 +67,9 @@ final class BindingState {
     private int tables;
     private int depth;
     private boolean locksRows;
+    private @Nullable Variables variables;
+    private @Nullable Scope scopeOfVariables;
+    private @Nullable Volatility routineVolatility;
 
     /// A clause whose subquery is being bound. The slots from `subquerySlot` on are the subquery's.
     private record Enclosing(ExpressionBinder binder, int subquerySlot) {}
@@ -305,6 +309,26 @@ final class BindingState {
         return List.copyOf(usedObjects);
     }
 
+    void useVariables(Variables visible, Scope root) {
+        variables = visible;
+        scopeOfVariables = root;
+    }
+
+    /// The variables of the enclosing routine, unless `scope` is that of a view or another stored
+    /// text.
+    @SuppressWarnings("ReferenceEquality") // All roots of one namespace are equal.
+    @Nullable Variables variablesIn(Scope scope) {
+        if (variables == null) return null;
+        Scope root = scope;
+        while (root.parent() != null) root = root.parent();
+        return root == scopeOfVariables ? variables : null;
+    }
+
+    /// The statement may call a routine that a user has defined.
+    void noteRoutine(Volatility volatility) {
+        if (routineVolatility != Volatility.VOLATILE) routineVolatility = volatility;
+    }
+
     void noteVolatileCall() {
         volatileCalls++;
     }
@@ -359,6 +383,7 @@ final class BindingState {
                 modifications,
                 slots.count(),
                 List.copyOf(requirements),
+                routineVolatility,
                 planner.estimates());
     }
 }

@@ -3,6 +3,7 @@ package io.capstan.sql.binder;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.execution.HeldRows;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
@@ -24,6 +25,7 @@ public final class BoundStatement {
     private final boolean locksRows;
     private final Map<Integer, WriteInWith> modificationsBySlot;
     private final int slotCount;
+    private final @Nullable Volatility routineVolatility;
     private final Estimates estimates;
 
     BoundStatement(
@@ -33,7 +35,9 @@ public final class BoundStatement {
             Map<Integer, WriteInWith> modificationsBySlot,
             int slotCount,
             List<Requirement> requirements,
+            @Nullable Volatility routineVolatility,
             Estimates estimates) {
+        this.routineVolatility = routineVolatility;
         this.estimates = estimates;
         this.requirements = requirements;
         this.parameterTypes = parameterTypes;
@@ -59,6 +63,15 @@ public final class BoundStatement {
     /// Whether it contains FOR UPDATE or FOR SHARE.
     public boolean locksRows() {
         return locksRows;
+    }
+
+    public boolean callsRoutines() {
+        return routineVolatility != null;
+    }
+
+    /// Whether it calls a user's routine that may write.
+    public boolean callsVolatileRoutines() {
+        return routineVolatility == Volatility.VOLATILE;
     }
 
     /// Whether its WITH clause contains INSERT, UPDATE or DELETE.

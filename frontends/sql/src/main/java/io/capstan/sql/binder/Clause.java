@@ -33,6 +33,7 @@ public enum Clause {
     PARTITION_KEY("partition key expressions"),
     PARTITION_BOUND("partition bound"),
     TRANSFORM("transform expressions"),
+    CALL_ARGUMENT("CALL arguments"),
     EXECUTE_PARAMETER("EXECUTE parameters");
 
     private final String label;

@@ -14,6 +14,7 @@ import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Binds the expressions of one clause. An error that has no position of its own gets that of the
@@ -82,6 +83,8 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
                             "cannot use column reference in DEFAULT expression")
                     .at(reference.position());
         }
+        NamedValue variable = new VariableBinder(this).column(reference);
+        if (variable != null) return variable;
         NamedValue column = scope.column(reference);
         state.use(column.value());
         state.viewText(scope).ifPresent(text -> text.column(reference, column, scope));
@@ -110,7 +113,10 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
                             TextFormat.parse(SqlType.NUMERIC, literal.text(), TypeContext.UTC),
                             SqlType.NUMERIC);
             case Expr.StringLiteral literal -> new Constant(literal.value(), SqlType.UNKNOWN);
-            case Expr.Parameter parameter -> state.parameters.reference(parameter.number());
+            case Expr.Parameter(int number, _) ->
+                    Objects.requireNonNullElseGet(
+                            new VariableBinder(this).parameter(number),
+                            () -> state.parameters.reference(number));
             case Expr.Default _ ->
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR, "DEFAULT is not allowed in this context");
@@ -162,6 +168,8 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
         if (star.qualifier().isEmpty()) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at or near \"*\"");
         }
+        Operand variable = new VariableBinder(this).row(star);
+        if (variable != null) return variable.value();
         return state.use(
                 scope.table(star.qualifier(), star.position()).wholeRowAt(star.position()));
     }

@@ -125,6 +125,10 @@ final class FromBinder {
                         SqlState.FEATURE_NOT_SUPPORTED,
                         "cross-database references are not implemented: \"" + name + "\"");
             }
+            Variables variables = name.schema() == null ? state.variablesIn(outer) : null;
+            Optional<Relation> transition =
+                    variables == null ? Optional.empty() : variables.table(name.name());
+            if (transition.isPresent()) return transition.get();
             return outer.namespace()
                     .relation(name.schema(), name.name())
                     .orElseThrow(() ->

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.SourceOperator;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -28,8 +29,15 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
 
         SlotValue ordinality = state.newColumn(alias, "ordinality", SqlType.INT8);
         Operator rows = new ProjectSet(SourceOperator.oneRow(), sets, ordinality.slot());
+        String scalarName =
+                sets.stream()
+                        .findFirst()
+                        .flatMap(call -> call.function().columnName())
+                        .orElse(results.size() == 1 ? alias : "unnest");
         if (sets.isEmpty()) {
             Operand result = results.getFirst();
+            if (result.value() instanceof Call call)
+                scalarName = call.function().columnName().orElse(scalarName);
             SlotValue value = state.newColumn(alias, alias, result.type());
             rows =
                     new SourceOperator.OfValues(
@@ -37,7 +45,7 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
                             SlotList.of(List.of(value, ordinality)));
             results = List.of(result.with(value));
         }
-        List<NamedValue> columns = columns(results, sets);
+        List<NamedValue> columns = columns(results, scalarName);
         if (function.withOrdinality()) {
             columns.add(new NamedValue(ordinality.name(), ordinality, SqlException.NO_POSITION));
         }
@@ -71,12 +79,7 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
                         "set-returning functions must appear at top level of FROM");
     }
 
-    private List<NamedValue> columns(List<Operand> results, List<ProjectSet.SetCall> sets) {
-        String scalarName =
-                sets.stream()
-                        .findFirst()
-                        .flatMap(call -> call.function().columnName())
-                        .orElse(results.size() == 1 ? alias : "unnest");
+    private List<NamedValue> columns(List<Operand> results, String scalarName) {
         List<NamedValue> columns = new ArrayList<>();
         for (Operand result : results) {
             if (result.type().equals(SqlType.RECORD)) {

@@ -14,6 +14,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -69,7 +70,12 @@ record FunctionBinder(ExpressionBinder binder) {
     Expression bind(Expr.FunctionCall call) {
         if (OrderedSetBinder.handles(call)) return new OrderedSetBinder(binder, call).bind();
         BindingState.Mark mark = binder.state().mark();
-        List<Operand> operands = binder.operands(NamedArguments.inOrder(call));
+        var routines = new RoutineBinder(binder, call);
+        List<List<UserRoutine>> candidates = routines.candidates();
+        List<Operand> operands =
+                candidates.isEmpty()
+                        ? binder.operands(NamedArguments.inOrder(call))
+                        : routines.operands();
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
         String schema = call.name().schema();
         String name =
@@ -78,12 +84,21 @@ record FunctionBinder(ExpressionBinder binder) {
                                 || EXTENSION_FUNCTIONS.contains(call.name().toString())
                         ? call.name().name()
                         : call.name().toString();
-        Optional<Expression> cast = asCast(name, operands);
+        Optional<Expression> cast =
+                candidates.isEmpty() ? asCast(name, operands) : Optional.empty();
         if (cast.isPresent()) {
             checkSyntax(call, FunctionKind.SCALAR);
             return cast.get();
         }
-        ResolvedCall function = functions().function(name, Operand.types(operands));
+        RoutineBinder.Bound routine =
+                candidates.isEmpty()
+                        ? null
+                        : routines.bind(candidates, functions().overloads(name), operands, false);
+        if (routine != null) operands = routine.operands();
+        ResolvedCall function =
+                routine != null
+                        ? routine.function()
+                        : functions().function(name, Operand.types(operands));
         checkSyntax(call, function.kind());
         List<Expression> arguments = binder.coercions().arguments(function, operands);
         FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;

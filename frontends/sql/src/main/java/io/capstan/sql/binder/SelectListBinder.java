@@ -69,6 +69,8 @@ record SelectListBinder(ExpressionBinder binder) {
     }
 
     private List<NamedValue> star(Expr.Star star) {
+        Operand variable = new VariableBinder(binder).row(star);
+        if (variable != null) return CompositeBinder.fieldsOf(variable);
         Scope scope = binder.scope();
         if (star.qualifier().isEmpty() && scope.names().tables().isEmpty()) {
             throw new SqlException(

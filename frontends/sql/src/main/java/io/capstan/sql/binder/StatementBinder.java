@@ -2,8 +2,11 @@ package io.capstan.sql.binder;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
@@ -70,6 +73,48 @@ public final class StatementBinder {
     public QueryPlan query(Query query) {
         BoundQuery bound = new QueryBinder(state, scope).bind(query);
         return new QueryPlan(NamedValue.describe(bound.columns()), bound.plan(state.planner));
+    }
+
+    /// Makes the variables of a routine visible. Call it first.
+    public StatementBinder withVariables(@Nullable Variables variables) {
+        if (variables != null) state.useVariables(variables, scope);
+        return this;
+    }
+
+    /// An expression that needs no query around it, and the slots of its executions.
+    public record Direct(Expression expression, SqlType type, int slotCount) {}
+
+    /// Null if the expression has an aggregate, window or set-returning call.
+    public @Nullable Direct direct(Expr expr) {
+        var binder = new ExpressionBinder(state, scope, Clause.SELECT_LIST);
+        Expression value = state.coercions.textIfUnknown(binder.operand(expr));
+        SelectCalls calls = binder.calls();
+        boolean isPlain =
+                calls.aggregates().isEmpty()
+                        && calls.windows().isEmpty()
+                        && calls.setCalls().isEmpty();
+        return isPlain ? new Direct(value, value.type(), state.slots.count()) : null;
+    }
+
+    public BoundProcedure procedure(Expr.FunctionCall call) {
+        try {
+            return new RoutineBinder(new ExpressionBinder(state, scope, Clause.CALL_ARGUMENT), call)
+                    .procedure();
+        } catch (SqlException error) {
+            throw error.at(call.position());
+        }
+    }
+
+    public Expression parameterDefault(Expr expr, DeclaredType type) {
+        Operand value = new ExpressionBinder(state, scope, Clause.COLUMN_DEFAULT).operand(expr);
+        return type instanceof DeclaredType.Concrete(SqlType concrete)
+                ? state.coercions.argumentOf("DEFAULT", value, concrete)
+                : value.value();
+    }
+
+    /// The statement runs defaults, checks or triggers that may write.
+    public void noteVolatileRoutine() {
+        state.noteRoutine(Volatility.VOLATILE);
     }
 
     public CursorQuery cursorQuery(Query query) {

@@ -1,6 +1,6 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.binder.TypeResolver;
+import io.capstan.sql.binder.RoutineTypes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -141,7 +141,8 @@ record ObjectLookup(SchemaEdit edit) {
         try {
             types =
                     written.stream()
-                            .map(type -> TypeResolver.resolve(type, edit.context().names()))
+                            .map(type ->
+                                    RoutineTypes.resolve(type, edit.context().names()).asType())
                             .toList();
         } catch (SqlException unknownType) {
             return missing(ifExists, unknownType.withoutPosition());

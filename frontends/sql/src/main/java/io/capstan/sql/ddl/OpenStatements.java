@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.RoutineDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
 final class OpenStatements {
@@ -13,6 +14,7 @@ final class OpenStatements {
             // Types and collations
 
             // Routines
+            case RoutineDdl routine -> new Routines(edit).run(routine);
 
             // Triggers and views
 

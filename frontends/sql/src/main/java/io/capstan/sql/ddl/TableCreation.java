@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.plan.QueryPlan;
@@ -43,7 +44,10 @@ record TableCreation(SchemaEdit edit) {
 
     /// Returns the number of rows if the query ran.
     OptionalLong createFromQuery(Ddl.CreateTableAs create) {
-        StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
+        VariableValues routine = edit.context().variables();
+        StatementBinder binder =
+                StatementBinder.forDefinitions(edit.context().names())
+                        .withVariables(routine.variables());
         QueryPlan query = binder.query(create.query());
         BoundStatement bound = binder.finish();
         if (create.columns().size() > query.columns().size())
@@ -67,7 +71,7 @@ record TableCreation(SchemaEdit edit) {
         return OptionalLong.of(
                 fill(
                         edit.table(table.oid()),
-                        query.open(bound.start(edit.context(), new Object[0]))));
+                        query.open(bound.start(edit.context(), routine.values().get()))));
     }
 
     private long fill(TableDefinition table, RowCursor source) {

@@ -71,6 +71,7 @@ final class Destination {
         boolean only = levels.isEmpty() ? name.only() : levels.getLast().readsOnlyParent();
         if (operation != WriteOperation.INSERT)
             table = only ? table.alone() : table.withDescendants();
+        if (table.runsVolatileRoutines()) binder.noteVolatileRoutine();
         var relation = new TargetRelation(table.stored(), List.copyOf(levels));
         return new Destination(
                 operation,

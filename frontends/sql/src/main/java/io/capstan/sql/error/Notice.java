@@ -8,9 +8,32 @@ public record Notice(
         SqlState state,
         String message,
         @Nullable String detail,
-        @Nullable String hint) {
+        @Nullable String hint,
+        String code) {
+    public Notice(
+            Severity severity,
+            SqlState state,
+            String message,
+            @Nullable String detail,
+            @Nullable String hint) {
+        this(severity, state, message, detail, hint, state.code());
+    }
+
+    /// What RAISE reports below the level of an error. It takes any code.
+    public static Notice of(Severity severity, SqlException report) {
+        return new Notice(
+                severity,
+                report.state(),
+                report.getMessage(),
+                report.detail(),
+                report.hint(),
+                report.code());
+    }
+
     /// How much attention the message deserves.
     public enum Severity {
+        DEBUG,
+        LOG,
         INFO,
         NOTICE,
         WARNING

@@ -12,16 +12,23 @@ public final class SqlException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
+    /// Further lines of CONTEXT are left out.
+    private static final int MAX_CONTEXT_LENGTH = 64 << 10;
+
     private final SqlState state;
     private final String message;
     private int position = NO_POSITION;
     private @Nullable String detail;
     private @Nullable String hint;
     private @Nullable String context;
+    private @Nullable String raisedCode;
+    private @Nullable String internalQuery;
+    private int internalPosition = NO_POSITION;
     private @Nullable String schema;
     private @Nullable String table;
     private @Nullable String column;
     private @Nullable String constraint;
+    private @Nullable String dataType;
 
     public SqlException(SqlState state, String message) {
         this(state, message, null);
@@ -69,7 +76,42 @@ public final class SqlException extends RuntimeException {
         return this;
     }
 
-    public SqlException withTable(String schemaName, String tableName) {
+    /// Adds what was in progress around that, as the error leaves a function.
+    public SqlException addContext(String line) {
+        if (context == null) context = line;
+        else if (context.length() < MAX_CONTEXT_LENGTH) context += "\n" + line;
+        return this;
+    }
+
+    /// Says that the position is in the text of a function, which was parsed behind a prefix.
+    public SqlException inInternalQuery(String text, int prefixLength) {
+        if (position == NO_POSITION || internalQuery != null) return this;
+        internalQuery = text;
+        internalPosition = Math.max(1, position - prefixLength);
+        return withoutPosition();
+    }
+
+    /// For RAISE, which takes any code. The [#state] stays, so the engine never takes it for its
+    /// own.
+    public SqlException withCode(String code) {
+        raisedCode = code;
+        return this;
+    }
+
+    /// The SQLSTATE that the client gets.
+    public String code() {
+        return raisedCode == null ? state.code() : raisedCode;
+    }
+
+    public @Nullable String internalQuery() {
+        return internalQuery;
+    }
+
+    public int internalPosition() {
+        return internalPosition;
+    }
+
+    public SqlException withTable(@Nullable String schemaName, @Nullable String tableName) {
         schema = schemaName;
         table = tableName;
         return this;
@@ -78,6 +120,15 @@ public final class SqlException extends RuntimeException {
     public SqlException withColumn(String name) {
         column = name;
         return this;
+    }
+
+    public SqlException withDataType(String name) {
+        dataType = name;
+        return this;
+    }
+
+    public @Nullable String dataType() {
+        return dataType;
     }
 
     public SqlException withConstraint(String name) {

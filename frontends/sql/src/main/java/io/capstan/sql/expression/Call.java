@@ -3,7 +3,6 @@ package io.capstan.sql.expression;
 import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
-import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Values;
 import java.util.List;
@@ -69,7 +68,7 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     public String sql() {
         String name = function.name();
         return switch (notation) {
-            case FUNCTION -> Identifiers.quote(name) + "(" + Expressions.sql(operands, ", ") + ")";
+            case FUNCTION -> function.sql(operands.stream().map(Expression::sql).toList());
             case OPERATOR ->
                     "("
                             + (operands.size() == 1 ? name + " " : "")

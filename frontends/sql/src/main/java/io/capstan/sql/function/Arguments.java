@@ -29,6 +29,15 @@ public final class Arguments {
         return context;
     }
 
+    public ResolvedCall call() {
+        return call;
+    }
+
+    /// The caller must not change the array.
+    public @Nullable Object[] all() {
+        return values;
+    }
+
     public int count() {
         return values.length;
     }

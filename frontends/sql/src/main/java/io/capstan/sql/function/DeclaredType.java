@@ -21,11 +21,27 @@ public sealed interface DeclaredType {
         ANYCOMPATIBLE,
         ANYCOMPATIBLEARRAY;
 
-        boolean isArray() {
+        public String sqlName() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public int oid() {
+            return switch (this) {
+                case ANY -> 2276;
+                case ANYELEMENT -> 2283;
+                case ANYNONARRAY -> 2776;
+                case ANYARRAY -> 2277;
+                case ANYCOMPATIBLE -> 5077;
+                case ANYCOMPATIBLEARRAY -> 5078;
+            };
+        }
+
+        @Override
+        public boolean isArray() {
             return this == ANYARRAY || this == ANYCOMPATIBLEARRAY;
         }
 
-        boolean allowsCasts() {
+        public boolean allowsCasts() {
             return this == ANYCOMPATIBLE || this == ANYCOMPATIBLEARRAY;
         }
     }
@@ -34,6 +50,26 @@ public sealed interface DeclaredType {
         if (name.startsWith("any")) return Polymorphic.valueOf(name.toUpperCase(Locale.ROOT));
         return new Concrete(
                 TypeNames.resolve(name.replace("[]", ""), List.of(), name.endsWith("[]")));
+    }
+
+    /// For oids and messages. No value has a polymorphic type.
+    default SqlType asType() {
+        return switch (this) {
+            case Concrete(SqlType type) -> type;
+            case Polymorphic _ -> SqlType.UNKNOWN;
+        };
+    }
+
+    default boolean isArray() {
+        return asType().hasElements();
+    }
+
+    /// For an array: the type of its elements.
+    default DeclaredType element() {
+        if (this instanceof Concrete(SqlType type)) return new Concrete(type.element());
+        return this == Polymorphic.ANYCOMPATIBLEARRAY
+                ? Polymorphic.ANYCOMPATIBLE
+                : Polymorphic.ANYELEMENT;
     }
 
     default boolean is(SqlType other) {

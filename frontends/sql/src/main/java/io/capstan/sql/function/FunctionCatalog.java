@@ -85,7 +85,7 @@ public final class FunctionCatalog {
                 "operator", best.isEmpty(), "", ": " + symbol + " " + operand.displayName());
     }
 
-    private List<FunctionDefinition> overloads(String name) {
+    public List<FunctionDefinition> overloads(String name) {
         return byName.getOrDefault(name, List.of());
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.function;
 
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.type.TypeContext;
 
 /// What functions need from the session that runs them.
@@ -12,6 +13,10 @@ public interface FunctionContext extends TypeContext {
 
     /// Called before a function runs. On the event loop, it lets only cheap ones pass.
     default void beforeCall(FunctionDefinition function) {}
+
+    default RoutineCalls routines() {
+        throw SqlException.unsupported("calling a user's function outside a session");
+    }
 
     /// Gives functions that higher layers define their own view of the session.
     <T> T service(Class<T> type);

@@ -1,10 +1,25 @@
 package io.capstan.sql.function;
 
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Optional;
+
 /// One overload of a function or an operator. A strict one is not run if an argument is NULL.
 public record FunctionDefinition(
         Signature signature, Volatility volatility, boolean isStrict, FunctionBody body) {
     public String name() {
         return signature.name();
+    }
+
+    FunctionDefinition with(Signature other) {
+        return new FunctionDefinition(other, volatility, isStrict, body);
+    }
+
+    /// The call with arguments of these types, if they fit.
+    public Optional<ResolvedCall> resolve(List<SqlType> arguments) {
+        return TypeBinding.fits(signature, arguments)
+                ? Optional.of(TypeBinding.resolve(this, arguments))
+                : Optional.empty();
     }
 
     public boolean isOperator() {

@@ -2,12 +2,14 @@ package io.capstan.sql.function;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.memory.ValueEstimates;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -22,8 +24,11 @@ public record ResolvedCall(
     private static final List<String> CASTING_TO_TEXT =
             List.of("||", "quote_literal", "quote_nullable");
 
+    /// That of a user's routine has its schema, so that no plan takes it for a built-in one.
     public String name() {
-        return definition.name();
+        return definition.body() instanceof UserRoutine.Body body
+                ? body.identity().sqlName()
+                : definition.name();
     }
 
     public FunctionKind kind() {
@@ -42,6 +47,19 @@ public record ResolvedCall(
         return Casts.find(type, SqlType.TEXT, CastContext.EXPLICIT)
                 .filter(Cast::isImmutable)
                 .isPresent();
+    }
+
+    public ResolvedCall withResultType(SqlType type) {
+        return new ResolvedCall(definition, argumentTypes, type);
+    }
+
+    /// The call as SQL, with the SQL of its arguments.
+    public String sql(List<String> arguments) {
+        if (!(definition.body() instanceof UserRoutine.Body body))
+            return Identifiers.quote(name()) + "(" + String.join(", ", arguments) + ")";
+        List<String> written = new ArrayList<>(arguments);
+        if (body.identity().isVariadic()) written.add("VARIADIC " + written.removeLast());
+        return body.identity().sqlName() + "(" + String.join(", ", written) + ")";
     }
 
     public boolean isStrict() {

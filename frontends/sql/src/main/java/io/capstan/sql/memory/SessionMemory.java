@@ -39,6 +39,18 @@ public final class SessionMemory {
         statement = new StatementMemory(this);
     }
 
+    /// Starts a statement inside the running one, and returns the memory of that.
+    public StatementMemory beginNested() {
+        StatementMemory enclosing = statement;
+        statement = new StatementMemory(this);
+        return enclosing;
+    }
+
+    public void endNested(StatementMemory enclosing) {
+        usedBytes -= statement.end();
+        statement = enclosing;
+    }
+
     /// Charges for something that the session is about to keep, or fails with 53200.
     public void keep(long bytes) {
         adjust(bytes);

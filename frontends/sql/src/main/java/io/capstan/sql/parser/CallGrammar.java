@@ -81,7 +81,14 @@ final class CallGrammar {
     }
 
     private static Expr argument(Tokens in) {
-        in.refuse("variadic", "VARIADIC");
+        if (!in.at("variadic")) return plainArgument(in);
+        int position = in.next().position();
+        Expr array = plainArgument(in);
+        if (in.at(",")) throw in.syntaxError();
+        return new Expr.NamedArgument("", array, position);
+    }
+
+    private static Expr plainArgument(Tokens in) {
         if (!in.current().isTypeOrFunctionName()
                 || !List.of("=>", ":=").contains(in.following().syntax())) {
             return ExpressionGrammar.expression(in);

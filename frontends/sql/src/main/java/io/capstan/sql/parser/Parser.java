@@ -73,6 +73,11 @@ public final class Parser {
         return whole(text, QueryGrammar::query);
     }
 
+    /// Parses a function's body that starts with RETURN or BEGIN ATOMIC.
+    public static List<Statement> parseStandardBody(String text) {
+        return whole(text, RoutineGrammar::standardBody);
+    }
+
     public static TypeName parseTypeName(String text) {
         return whole(text, TypeGrammar::type);
     }

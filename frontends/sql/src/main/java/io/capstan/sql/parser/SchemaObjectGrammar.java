@@ -22,6 +22,7 @@ final class SchemaObjectGrammar {
             // Types and collations
 
             // Routines
+            case "function", "procedure" -> RoutineGrammar.create(in, orReplace);
 
             // Triggers and views
 
@@ -41,6 +42,7 @@ final class SchemaObjectGrammar {
                     // Types and collations
 
                     // Routines
+                    case FUNCTION, PROCEDURE, ROUTINE -> RoutineGrammar.alter(in, name);
 
                     // Triggers and views
 

@@ -38,15 +38,9 @@ final class StatementGrammar {
             case "listen", "unlisten", "notify" -> NotificationGrammar.statement(in);
             case "lock" -> LockGrammar.lock(in);
             case "close" -> CursorGrammar.close(in);
-            case "call",
-                    "checkpoint",
-                    "cluster",
-                    "do",
-                    "import",
-                    "load",
-                    "reassign",
-                    "refresh",
-                    "security" ->
+            case "do" -> RoutineGrammar.doBlock(in);
+            case "call" -> RoutineGrammar.call(in);
+            case "checkpoint", "cluster", "import", "load", "reassign", "refresh", "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);
         };

@@ -4,11 +4,13 @@ import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Parameter;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.relation.PlanningContext;
 import java.util.BitSet;
@@ -57,6 +59,9 @@ final class TrialEvaluation {
                 expression,
                 node ->
                         node instanceof Parameter
+                                || (node instanceof Call call
+                                        && call.function().definition().body()
+                                                instanceof UserRoutine.Body)
                                 || node instanceof Subquery
                                 || node.volatility() == Volatility.VOLATILE
                                 || (node.volatility() == Volatility.STABLE

@@ -2,8 +2,10 @@ package io.capstan.sql.relation;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.TypeContext;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,12 @@ public interface Namespace {
     Optional<Relation> relation(@Nullable String schema, String name);
 
     FunctionCatalog functions();
+
+    /// The user's routines of this name in `schema`, or in each schema of the search path that has
+    /// any.
+    default List<List<UserRoutine>> routines(@Nullable String schema, String name) {
+        return List.of();
+    }
 
     /// Whether a name of three parts may start with `database`.
     default boolean isCurrentDatabase(String database) {

@@ -12,6 +12,7 @@ final class SchemaObjectCodec {
             // 20 to 34: types and collations
 
             // 35 to 44: routines
+            case RoutineDefinition.TAG -> RoutineDefinition.read(oid, in);
 
             // 45 to 49: triggers and views
 

@@ -44,8 +44,15 @@ final class Cursors {
         this.onRollback = onRollback;
     }
 
-    void setRunning(StatementResult result) {
+    void setRunning(@Nullable StatementResult result) {
         running = result;
+    }
+
+    /// Hides the running result from the statements of a routine that it calls.
+    @Nullable StatementResult suspendRunning() {
+        StatementResult suspended = running;
+        running = null;
+        return suspended;
     }
 
     /// Whether the next statement must first compute the rest of the last one.

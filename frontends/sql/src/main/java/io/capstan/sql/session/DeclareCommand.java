@@ -54,7 +54,9 @@ final class DeclareCommand implements Plan {
 
     @Override
     public StatementResult run(@Nullable Object[] parameters) {
-        if (!declare.options().held() && !context.state().isInBlock())
+        if (!declare.options().held()
+                && !context.state().isInBlock()
+                && !context.routines().isRunning())
             throw TransactionCommands.needsBlock("DECLARE CURSOR");
         open(parameters);
         return StatementResult.of("DECLARE CURSOR");

@@ -39,6 +39,7 @@ final class EngineSession implements SqlSession {
         this.client = client;
         this.runner = new StatementRunner(context);
         this.offers = new LoopOffers(context);
+        context.useRoutines(new SessionRoutines(this));
     }
 
     SessionContext context() {

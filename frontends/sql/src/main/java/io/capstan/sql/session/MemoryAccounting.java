@@ -86,6 +86,28 @@ final class MemoryAccounting {
         return statements;
     }
 
+    /// The same for a text that a routine has computed.
+    List<Statement> parseNested(String text, Consumer<Notice> notices) {
+        if (text.length() >= MIN_COUNTED_LENGTH)
+            statement()
+                    .chargePeak(
+                            (long) Parser.countTokens(text) * BYTES_PER_TOKEN
+                                    + (long) text.length() * BYTES_PER_CHARACTER);
+        return Parser.parse(text, notices);
+    }
+
+    /// What is put aside while a statement runs inside another.
+    record Enclosing(StatementMemory memory, @Nullable StatementResult result) {}
+
+    Enclosing beginNested() {
+        return new Enclosing(memory.beginNested(), result);
+    }
+
+    void endNested(Enclosing enclosing) {
+        memory.endNested(enclosing.memory());
+        result = enclosing.result();
+    }
+
     private long keepIfLarge(long bytes) {
         if (bytes > StatementMemory.NEGLIGIBLE_BYTES) memory.keep(bytes);
         return bytes;

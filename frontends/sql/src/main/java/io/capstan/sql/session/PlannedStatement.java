@@ -60,7 +60,9 @@ final class PlannedStatement implements PreparedStatement {
                         : prepared.currentPlan();
         if (declaredTypes != null && !prepared.executesAnother())
             prepared.parameterTypes =
-                    plan.rowPlan().map(RowPlan::parameterTypes).orElse(declaredTypes);
+                    plan instanceof CallCommand call
+                            ? call.parameterTypes()
+                            : plan.rowPlan().map(RowPlan::parameterTypes).orElse(declaredTypes);
         return prepared;
     }
 
@@ -235,6 +237,16 @@ final class PlannedStatement implements PreparedStatement {
             return StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
         if (statement instanceof Command.Check || statement instanceof Command.ShowRanges)
             return StatementRunner.Mode.SINGLE_READ;
+        RowPlan calling =
+                lastPlan()
+                        .rowPlan()
+                        .filter(rows -> rows.onlyReads() && rows.callsRoutines())
+                        .orElse(null);
+        // Even a STABLE function may call one that writes.
+        if (calling != null)
+            return calling.callsVolatileRoutines()
+                    ? StatementRunner.Mode.SINGLE_WRITE
+                    : StatementRunner.Mode.ONE_OF_SEVERAL;
         return lastPlan().rowPlan().filter(RowPlan::onlyReads).isPresent()
                 ? StatementRunner.Mode.SINGLE_READ
                 : StatementRunner.Mode.SINGLE_WRITE;

@@ -85,6 +85,14 @@ final class RowPlan implements Plan {
         return body instanceof Reading && !bound.modifies() && !bound.locksRows();
     }
 
+    boolean callsRoutines() {
+        return bound.callsRoutines();
+    }
+
+    boolean callsVolatileRoutines() {
+        return bound.callsVolatileRoutines();
+    }
+
     /// Whether it is an INSERT, UPDATE or DELETE that asks for no locks of its own.
     boolean onlyWrites() {
         return body instanceof Writing && !bound.locksRows();
@@ -98,7 +106,7 @@ final class RowPlan implements Plan {
     }
 
     boolean usesRelations() {
-        return !onlyReads() || !bound.relations().isEmpty();
+        return !onlyReads() || callsRoutines() || !bound.relations().isEmpty();
     }
 
     @Override
@@ -120,6 +128,7 @@ final class RowPlan implements Plan {
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
         if (!onlyReads()) context.allowStaging();
+        if (callsVolatileRoutines()) context.view().freeze(context.memory());
         context.useRows(bound.relations());
         return bound.start(context, parameters);
     }
@@ -147,6 +156,9 @@ final class RowPlan implements Plan {
             result.skipChanged(locked);
             result.bufferAll(context.memoryLimitBytes());
             context.writes().finish();
+        } else if (callsVolatileRoutines() && !context.routines().isRunning()) {
+            // The client must not see a row of a statement that a conflict may still repeat.
+            result.holdAll(context.memoryLimitBytes());
         }
         if (usesRelations() || context.functionUsedCatalog()) context.transaction().verifyCatalog();
         context.state().cursors().setRunning(result);

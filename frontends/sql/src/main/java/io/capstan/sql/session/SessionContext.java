@@ -9,6 +9,7 @@ import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -38,12 +39,14 @@ import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.StatementView;
 import io.capstan.sql.table.write.DeferredChecks;
 import io.capstan.sql.table.write.RowIds;
 import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.type.TypeContext;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The session as its statements see it.
 final class SessionContext implements WriteContext, PlanningContext {
+    /// The names and plans of so many search paths are kept, for functions that set their own.
+    private static final int MAX_EARLIER_NAMES = 8;
+
+    /// What is put aside while a statement runs inside another.
+    record Enclosing(
+            @Nullable StatementWrites writes,
+            StatementView view,
+            MemoryAccounting.Enclosing memory) {}
+
     private final Database database;
     private final SessionStatistics statistics;
     private final Settings settings;
@@ -76,6 +88,12 @@ final class SessionContext implements WriteContext, PlanningContext {
     private boolean functionUsedCatalog;
     private boolean repeatable;
     private boolean restartable;
+    private final RoutineNotices routineNotices = new RoutineNotices();
+    private final List<CatalogNamespace> earlierNames = new ArrayList<>();
+    private @Nullable SessionRoutines routines;
+    private StatementView view = new StatementView();
+    private boolean catalogVerifiedForRoutines;
+    private VariableValues variables = VariableValues.NONE;
 
     SessionContext(
             OpenSessionRequest request,
@@ -170,6 +188,9 @@ final class SessionContext implements WriteContext, PlanningContext {
     /// Forgets what an earlier statement or attempt has left.
     void beginAttempt(boolean mayRestart) {
         accounting.beginAttempt();
+        view = new StatementView();
+        catalogVerifiedForRoutines = false;
+        routineNotices.rewind(0);
         writes = null;
         shownCatalog = null;
         shownStatistics = null;
@@ -183,6 +204,65 @@ final class SessionContext implements WriteContext, PlanningContext {
     void forbidRepetition() {
         deadline.requireThread();
         repeatable = false;
+    }
+
+    /// Starts work that can be repeated by itself. Returns whether the statement so far can.
+    boolean beginRepeatablePart() {
+        boolean before = repeatable;
+        repeatable = true;
+        return before;
+    }
+
+    void useRoutines(SessionRoutines ofSession) {
+        routines = ofSession;
+    }
+
+    SessionRoutines routines() {
+        return Objects.requireNonNull(routines);
+    }
+
+    void useVariables(VariableValues ofStatement) {
+        variables = ofStatement;
+    }
+
+    @Override
+    public VariableValues variables() {
+        return variables;
+    }
+
+    RoutineNotices routineNotices() {
+        return routineNotices;
+    }
+
+    /// A routine that has been replaced must not run, because not all its effects can be undone.
+    void verifyCatalogForRoutines() {
+        deadline.requireThread();
+        if (!catalogVerifiedForRoutines) transaction().verifyCatalog();
+        catalogVerifiedForRoutines = true;
+    }
+
+    @Override
+    public StatementView view() {
+        return view;
+    }
+
+    /// Lets a statement inside the running one see its writes so far.
+    void publishWrites() {
+        if (writes != null && view.mayPublish()) writes.publish();
+    }
+
+    /// With `sharesView`, the inner statement sees what the running one sees.
+    Enclosing beginNested(boolean sharesView) {
+        var enclosing = new Enclosing(writes, view, accounting.beginNested());
+        writes = null;
+        view = new StatementView(view, sharesView);
+        return enclosing;
+    }
+
+    void endNested(Enclosing enclosing) {
+        accounting.endNested(enclosing.memory());
+        writes = enclosing.writes();
+        view = enclosing.view();
     }
 
     boolean isRepeatable() {
@@ -250,14 +330,23 @@ final class SessionContext implements WriteContext, PlanningContext {
         if (names == null || !names.isFor(catalog, searchPath)) {
             writableTables.clear();
             shownCatalog = null;
-            names =
-                    new CatalogNamespace(
-                            catalog,
-                            searchPath,
-                            database,
-                            new BuiltInNames(values, Optional.of(this)));
+            names = namesFor(catalog, searchPath);
         }
         return names;
+    }
+
+    private CatalogNamespace namesFor(SqlCatalog catalog, List<String> searchPath) {
+        earlierNames.removeIf(earlier -> !earlier.catalog().equals(catalog));
+        for (CatalogNamespace earlier : earlierNames)
+            if (earlier.isFor(catalog, searchPath)) return earlier;
+        if (earlierNames.size() == MAX_EARLIER_NAMES) earlierNames.removeFirst();
+        earlierNames.add(
+                new CatalogNamespace(
+                        catalog,
+                        searchPath,
+                        database,
+                        new BuiltInNames(values, Optional.of(this))));
+        return earlierNames.getLast();
     }
 
     @Override
@@ -336,7 +425,7 @@ final class SessionContext implements WriteContext, PlanningContext {
 
     @Override
     public PushdownMode pushdown() {
-        return settings.parsed().pushdown();
+        return view.showsEarlierValues() ? PushdownMode.OFF : settings.parsed().pushdown();
     }
 
     @Override

@@ -6,9 +6,12 @@ import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.UpdatableView;
+import io.capstan.sql.binder.RoutineTypes;
+import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.partition.PartitionKeys;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.BaseTable;
@@ -22,6 +25,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
@@ -108,6 +112,16 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public void beforeCall(FunctionDefinition function) {
         context.deadline().loop().beforeCall(function);
+    }
+
+    @Override
+    public DeclaredType declaredType(TypeName name) {
+        return RoutineTypes.resolve(name, context.namesForFunction());
+    }
+
+    @Override
+    public RoutineCalls routines() {
+        return context.routines();
     }
 
     @Override

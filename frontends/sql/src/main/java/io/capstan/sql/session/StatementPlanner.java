@@ -2,6 +2,8 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.binder.VariableValues;
+import io.capstan.sql.binder.Variables;
 import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.Notice;
@@ -22,12 +24,20 @@ import org.jspecify.annotations.Nullable;
 /// Makes the plan of any statement.
 ///
 /// @param parameterTypes those that are known so far; null if the statement must have no parameters
-record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameterTypes) {
+record StatementPlanner(
+        EngineSession session,
+        @Nullable List<SqlType> parameterTypes,
+        @Nullable Variables variables) {
+    StatementPlanner(EngineSession session, @Nullable List<SqlType> parameterTypes) {
+        this(session, parameterTypes, null);
+    }
+
     /// Whether the statement uses the catalog or rows. Others run without the store.
     static boolean needsStore(Statement statement) {
         return switch (statement) {
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
             case Command.CopyTableTo _ -> true;
+            case Command.Do _, Command.Call _ -> true;
             case Command.Discard discard -> discard.target() == Command.DiscardTarget.TEMP;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
@@ -40,7 +50,11 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
     Plan plan(Statement statement) {
         return switch (statement) {
             case Query _, Dml _ -> rowPlan(statement);
-            case Ddl ddl -> _ -> changeSchema(ddl);
+            case Ddl ddl ->
+                    values -> {
+                        session.context().useVariables(new VariableValues(variables, () -> values));
+                        return changeSchema(ddl);
+                    };
             case TransactionControl control ->
                     _ -> StatementResult.of(new TransactionCommands(session).run(control));
             case Command command -> planCommand(command);
@@ -67,6 +81,8 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
                     action(
                             name == null ? "DEALLOCATE ALL" : "DEALLOCATE",
                             () -> new NamedStatements(session).deallocate(name));
+            case Command.Do block -> action("DO", () -> context.routines().runBlock(block));
+            case Command.Call call -> new CallCommand(context, call, binder());
             case Command.Explain explain -> explain(explain);
             case Command.CopyFrom copy -> _ -> new CopyCommands(session).copyIn(copy);
             case Command.CopyTo copy ->
@@ -134,6 +150,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
         ModificationBinder nested = DmlPlan.binder(context);
         return parameterTypes == null
                 ? StatementBinder.withoutParameters(context.names(), nested)
+                        .withVariables(variables)
                 : new StatementBinder(context.names(), parameterTypes, nested);
     }
 

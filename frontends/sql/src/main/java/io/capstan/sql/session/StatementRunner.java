@@ -75,6 +75,7 @@ final class StatementRunner {
     Begun begin(Mode mode) {
         state.cursors().detachRunning(context.memoryLimitBytes());
         boolean first = state.started() == null;
+        context.routineNotices().beginStatement();
         DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
         long cursors = state.cursors().savepoint();
         state.advisoryLocks().beginStatement();

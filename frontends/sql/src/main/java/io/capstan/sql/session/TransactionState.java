@@ -258,6 +258,14 @@ final class TransactionState {
         savepoints.subList(indexOf(name), savepoints.size()).clear();
     }
 
+    /// Ends the savepoint of a block with exception handlers, which needs no transaction block.
+    void endSubtransaction(String name, boolean undoes) {
+        TransactionStatus before = status;
+        if (undoes) rollbackTo(name);
+        status = before;
+        release(name);
+    }
+
     /// Returns to the modes that the transaction had outside all savepoints.
     void forgetModesOfSavepoints() {
         if (!savepoints.isEmpty()) settings.restoreReadOnly(savepoints.getFirst().settings());

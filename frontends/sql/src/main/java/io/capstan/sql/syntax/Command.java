@@ -86,6 +86,12 @@ public sealed interface Command extends Statement {
     /// CLOSE; null for ALL.
     record CloseCursor(@Nullable String name) implements Command {}
 
+    /// DO.
+    record Do(String body, String language) implements Command {}
+
+    /// CALL.
+    record Call(Expr.FunctionCall procedure) implements Command {}
+
     /// LISTEN.
     record Listen(String channel) implements Command {}
 

@@ -158,7 +158,12 @@ public sealed interface Expr {
     }
 
     /// `name => value`, as an argument of a call.
-    record NamedArgument(String name, Expr value, int position) implements Expr {}
+    record NamedArgument(String name, Expr value, int position) implements Expr {
+        /// Whether it stands for the keyword VARIADIC before the value, and has no name.
+        public boolean isVariadicMark() {
+            return name.isEmpty();
+        }
+    }
 
     /// An item of GROUP BY that stands for several groupings. A [Row] among its elements is one
     /// unit, and a row without fields is the empty grouping.

@@ -24,6 +24,20 @@ public record Query(
         return of(new Select(false, List.of(), items, from, null, List.of(), null, List.of()));
     }
 
+    /// `SELECT value`.
+    public static Query selecting(Expr value) {
+        return of(
+                new Select(
+                        false,
+                        List.of(),
+                        List.of(new SelectItem(value, null, value.position())),
+                        List.of(),
+                        null,
+                        List.of(),
+                        null,
+                        List.of()));
+    }
+
     public static Query of(Body body) {
         return new Query(null, body, List.of(), null, null, false, List.of());
     }

@@ -9,6 +9,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Converts between oids and names for `regclass`, `regnamespace`, `regproc`, `regprocedure` and
 /// `regrole`.
@@ -25,7 +26,8 @@ public final class ObjectNames {
     public static long oid(SystemSession session, TypeKind kind, String text) {
         CatalogObjects objects = CatalogObjects.of(session);
         if (kind == TypeKind.REGPROCEDURE) {
-            return overloadOid(objects, text);
+            return findOverload(objects, text)
+                    .orElseThrow(() -> missing(SqlState.UNDEFINED_FUNCTION, "function", text));
         }
         QualifiedName name = Parser.parseQualifiedName(text);
         return findOid(objects, kind, name).orElseThrow(() -> undefined(objects, kind, name));
@@ -37,8 +39,15 @@ public final class ObjectNames {
             case REGNAMESPACE ->
                     objects.schema(oid).map(SchemaDefinition::name).map(Identifiers::quote);
             case REGPROC ->
-                    FunctionInfo.find(objects, oid).map(FunctionInfo::name).map(Identifiers::quote);
-            case REGPROCEDURE -> FunctionInfo.find(objects, oid).map(FunctionInfo::nameWithTypes);
+                    FunctionInfo.find(objects, oid)
+                            .map(FunctionInfo::name)
+                            .map(Identifiers::quote)
+                            .or(() -> RoutineInfo.find(objects, oid).map(RoutineInfo::uniqueName));
+            case REGPROCEDURE ->
+                    FunctionInfo.find(objects, oid)
+                            .map(FunctionInfo::nameWithTypes)
+                            .or(() ->
+                                    RoutineInfo.find(objects, oid).map(RoutineInfo::nameWithTypes));
             case REGROLE ->
                     oid == Oids.OWNER
                             ? Optional.of(Identifiers.quote(objects.session().user()))
@@ -71,8 +80,8 @@ public final class ObjectNames {
     }
 
     /// The function that `name(type, ...)` means.
-    private static long overloadOid(CatalogObjects objects, String text) {
-        String[] parts = text.strip().split("[()]", -1);
+    static Optional<Integer> findOverload(CatalogObjects objects, String text) {
+        String[] parts = text.strip().replaceAll("\\([\\d, ]+\\)(?=.)", "").split("[()]", -1);
         if (parts.length != 3) {
             throw new SqlException(
                     SqlState.INVALID_TEXT_REPRESENTATION,
@@ -80,18 +89,24 @@ public final class ObjectNames {
         }
         List<String> types = parts[1].isBlank() ? List.of() : List.of(parts[1].split(",", -1));
         return overloads(objects, Parser.parseQualifiedName(parts[0])).stream()
-                .filter(oid -> FunctionInfo.find(objects, oid).orElseThrow().takes(types))
-                .findFirst()
-                .orElseThrow(() -> missing(SqlState.UNDEFINED_FUNCTION, "function", text));
+                .filter(oid ->
+                        RoutineInfo.find(objects, oid)
+                                .map(routine -> routine.takes(types))
+                                .orElseGet(() ->
+                                        FunctionInfo.find(objects, oid).orElseThrow().takes(types)))
+                .findFirst();
     }
 
     private static List<Integer> overloads(CatalogObjects objects, QualifiedName name) {
+        Stream<Integer> defined = RoutineInfo.named(objects, name).map(RoutineInfo::oid);
         if (name.schema() != null && !name.schema().equals(CatalogObjects.PG_CATALOG.name())) {
-            return List.of();
+            return defined.toList();
         }
-        return FunctionInfo.all(objects)
-                .filter(function -> function.name().equals(name.name()))
-                .map(FunctionInfo::oid)
+        return Stream.concat(
+                        FunctionInfo.all(objects)
+                                .filter(function -> function.name().equals(name.name()))
+                                .map(FunctionInfo::oid),
+                        defined)
                 .toList();
     }
 

@@ -31,6 +31,7 @@ public final class SystemCatalog {
 
         // Routines
         all.addAll(OperatorTables.all());
+        all.addAll(RoutineTables.all());
 
         // Triggers and views
         all.add(DisabledTrigger.pgTrigger());
@@ -66,6 +67,7 @@ public final class SystemCatalog {
         // Types and collations
 
         // Routines
+        all.add(new AddedRows("pg_proc", RoutineTables::pgProc));
 
         // Triggers and views
 

@@ -75,16 +75,41 @@ public final class SystemFunctions {
                 (objects, a) -> viewDefinition(objects, relationOid(objects, a.text(0))));
         add(
                 "pg_get_function_result(oid) text",
-                (objects, a) -> FunctionInfo.find(objects, a.int8(0)).map(FunctionInfo::resultSql));
+                (objects, a) ->
+                        RoutineInfo.find(objects, a.int8(0))
+                                .flatMap(RoutineInfo::resultSql)
+                                .or(() ->
+                                        FunctionInfo.find(objects, a.int8(0))
+                                                .map(FunctionInfo::resultSql)));
         add(
                 "pg_get_function_arguments(oid) text",
+                (objects, a) -> arguments(objects, a.int8(0), true));
+        add(
+                "pg_get_function_identity_arguments(oid) text",
+                (objects, a) -> arguments(objects, a.int8(0), false));
+        add(
+                "pg_get_functiondef(oid) text",
+                (objects, a) -> RoutineInfo.find(objects, a.int8(0)).map(RoutineInfo::createSql));
+        add(
+                "pg_get_function_sqlbody(oid) text",
                 (objects, a) ->
-                        FunctionInfo.find(objects, a.int8(0)).map(FunctionInfo::parametersSql));
+                        RoutineInfo.find(objects, a.int8(0)).flatMap(RoutineInfo::standardBody));
+        add(
+                "pg_get_function_arg_default(oid, int4) text",
+                (objects, a) ->
+                        RoutineInfo.find(objects, a.int8(0))
+                                .flatMap(routine -> routine.defaultAt(a.int4(1))));
         add(
                 "pg_get_triggerdef(oid, bool?) text",
                 (objects, a) -> DisabledTrigger.find(objects, a.int8(0)).map(DisabledTrigger::sql));
         registry.scalar("oidvectortypes(oidvector) text", SystemFunctions::typeNames);
-        registry.alias("pg_get_function_identity_arguments", "pg_get_function_arguments");
+    }
+
+    private static Optional<String> arguments(
+            CatalogObjects objects, long oid, boolean withDefaults) {
+        return RoutineInfo.find(objects, oid)
+                .map(routine -> routine.argumentsSql(withDefaults))
+                .or(() -> FunctionInfo.find(objects, oid).map(FunctionInfo::parametersSql));
     }
 
     private void addNames() {
@@ -100,6 +125,10 @@ public final class SystemFunctions {
                                     .map(Integer::longValue));
         }
         add("to_regtype(text) regtype", (_, a) -> typeOid(Parser.parseTypeName(a.text(0))));
+        add(
+                "to_regprocedure(text) regprocedure",
+                (objects, a) ->
+                        ObjectNames.findOverload(objects, a.text(0)).map(Integer::longValue));
         add("pg_get_serial_sequence(text, text) text", SystemFunctions::serialSequence);
         add("pg_sequence_last_value(regclass) int8", SystemFunctions::lastValue);
         registry.scalar(
@@ -115,7 +144,10 @@ public final class SystemFunctions {
         add("pg_type_is_visible(oid) bool", (_, a) -> SqlType.byOid(a.int8(0)).map(_ -> true));
         add(
                 "pg_function_is_visible(oid) bool",
-                (objects, a) -> FunctionInfo.find(objects, a.int8(0)).map(_ -> true));
+                (objects, a) ->
+                        RoutineInfo.find(objects, a.int8(0))
+                                .map(RoutineInfo::isVisible)
+                                .or(() -> FunctionInfo.find(objects, a.int8(0)).map(_ -> true)));
         add(
                 "pg_operator_is_visible(oid) bool",
                 (objects, a) -> FunctionInfo.find(objects, a.int8(0), true).map(_ -> true));

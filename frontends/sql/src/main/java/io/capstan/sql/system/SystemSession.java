@@ -3,6 +3,7 @@ package io.capstan.sql.system;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.activity.ClusterActivity;
+import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.ColumnStatistics;
@@ -12,6 +13,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.type.TypeContext;
 import java.util.BitSet;
@@ -70,6 +72,9 @@ public interface SystemSession extends TypeContext {
     String database();
 
     KvDatabase store();
+
+    /// The type that this name means in the signature of a routine.
+    DeclaredType declaredType(TypeName name);
 
     /// The names of all databases.
     List<String> databases();

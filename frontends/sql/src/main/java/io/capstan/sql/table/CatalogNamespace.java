@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.partition.PartitionKeys;
 import io.capstan.sql.partition.PartitionMap;
@@ -137,6 +138,11 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public FunctionCatalog functions() {
         return builtIns.functions();
+    }
+
+    @Override
+    public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
+        return new CatalogRoutines(catalog, searchPath).named(schema, name);
     }
 
     @Override

@@ -272,7 +272,13 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierar
         if (tree != null) return tree.reader(context);
         return new StoredTableReader(
                 this,
-                (past == null ? ((TableContext) context).transaction() : past).rows(definition),
+                past == null
+                        ? ((TableContext) context)
+                                .view()
+                                .reader(
+                                        definition,
+                                        ((TableContext) context).transaction().rows(definition))
+                        : past.rows(definition),
                 fetchSize,
                 context.memory(),
                 ((TableContext) context).pushdown());

@@ -8,12 +8,16 @@ import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.StatementView;
 import java.util.List;
 
 /// What reading a stored table needs of the session. Every [StatementContext] that reaches this
 /// package is one.
 public interface TableContext extends StatementContext {
     SqlTransaction transaction();
+
+    /// That of the innermost running statement.
+    StatementView view();
 
     Sequences sequences();
 
@@ -30,8 +34,10 @@ public interface TableContext extends StatementContext {
     default void useRows(List<Relation> relations) {
         for (Relation relation : relations) {
             if (relation instanceof StoredTable table && !table.isOfThePast())
-                for (TableDefinition each : names().catalog().withDescendants(table.definition()))
+                for (TableDefinition each : names().catalog().withDescendants(table.definition())) {
                     transaction().useRows(each);
+                    view().reads(each);
+                }
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
@@ -8,6 +9,7 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.TypeContext;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,11 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
     @Override
     public FunctionCatalog functions() {
         return names.functions();
+    }
+
+    @Override
+    public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
+        return names.routines(schema, name);
     }
 
     @Override

@@ -54,7 +54,17 @@ public final class BinaryFormat {
             case NUMERIC -> BinaryNumeric.write(out, (Number) value);
             case FLOAT4 -> out.i32(Float.floatToIntBits((Float) value));
             case FLOAT8 -> out.i64(Double.doubleToLongBits((Double) value));
-            case TEXT, VARCHAR, BPCHAR, NAME, JSON, PG_NODE_TREE, ACLITEM, VOID, TRIGGER, UNKNOWN ->
+            case TEXT,
+                    VARCHAR,
+                    BPCHAR,
+                    NAME,
+                    JSON,
+                    PG_NODE_TREE,
+                    ACLITEM,
+                    REFCURSOR,
+                    VOID,
+                    TRIGGER,
+                    UNKNOWN ->
                     out.raw(Bytes.utf8((String) value));
             case CHAR -> out.u8(SingleBytes.toByte((String) value) & 0xff);
             case TID -> out.raw(Tids.toBinary((Bytes) value, context));
@@ -93,6 +103,7 @@ public final class BinaryFormat {
                     JSONB,
                     PG_NODE_TREE,
                     ACLITEM,
+                    REFCURSOR,
                     VOID,
                     TRIGGER,
                     UNKNOWN ->

@@ -40,6 +40,7 @@ public final class TextFormat {
                     JSON,
                     PG_NODE_TREE,
                     ACLITEM,
+                    REFCURSOR,
                     VOID,
                     TRIGGER,
                     UNKNOWN ->
@@ -83,7 +84,7 @@ public final class TextFormat {
             case NUMERIC -> Numerics.parse(text);
             case FLOAT4 -> Floats.parseFloat(text);
             case FLOAT8 -> Floats.parseDouble(text);
-            case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, UNKNOWN -> text;
+            case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, REFCURSOR, UNKNOWN -> text;
             case NAME -> Texts.truncateToName(text);
             case CHAR -> SingleBytes.parse(text);
             case VOID -> "";

@@ -39,6 +39,7 @@ public enum TypeKind {
     OIDVECTOR(30, 0, "oidvector", -1, 'A', Representation.ARRAY),
     PG_NODE_TREE(194, 0, "pg_node_tree", -1, 'Z', Representation.STRING),
     ACLITEM(1033, 1034, "aclitem", 12, 'U', Representation.STRING),
+    REFCURSOR(1790, 2201, "refcursor", -1, 'U', Representation.STRING),
     RECORD(2249, 2287, "record", -1, 'P', Representation.RECORD),
     VOID(2278, 0, "void", 4, 'P', Representation.STRING),
     TRIGGER(2279, 0, "trigger", 4, 'P', Representation.STRING),

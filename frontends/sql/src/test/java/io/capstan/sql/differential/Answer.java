@@ -43,7 +43,7 @@ sealed interface Answer {
                                             .toList());
             return new Success(result.tag(), columns.toList(), rows.toList());
         } catch (SqlException error) {
-            return new Failure(error.state().code(), error.position(), error.getMessage());
+            return new Failure(error.code(), error.position(), error.getMessage());
         } catch (RuntimeException bug) {
             return new Failure(
                     "bug", 0, bug + " at " + Arrays.stream(bug.getStackTrace()).limit(4).toList());

@@ -25,7 +25,7 @@ class ParserTest {
     @Test
     void everyClientStatementParsesAndOnlyCreateFunctionIsRefused() {
         assertThat(StatementCorpus.ofClients()).hasSize(143);
-        assertThat(refusedFeatures(StatementCorpus.ofClients())).containsExactly("CREATE FUNCTION");
+        assertThat(refusedFeatures(StatementCorpus.ofClients())).isEmpty();
     }
 
     @Test

@@ -182,7 +182,7 @@ public final class TestDatabase {
         try {
             return execute(sql).tag();
         } catch (SqlException error) {
-            return error.state().code();
+            return error.code();
         }
     }
 

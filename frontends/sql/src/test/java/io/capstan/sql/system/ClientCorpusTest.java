@@ -36,7 +36,7 @@ class ClientCorpusTest {
                 database.execute("rollback");
             }
         }
-        assertThat(failures).containsExactly("44: 0A000 CREATE FUNCTION is not supported");
+        assertThat(failures).isEmpty();
     }
 
     private static String withFewerAccounts(String sql) {
@@ -50,10 +50,6 @@ class ClientCorpusTest {
             database.execute("begin");
         } else if (sql.startsWith("SET SESSION CHARACTERISTICS")) {
             database.execute("commit");
-        } else if (sql.startsWith("SELECT d.datname")) {
-            // The text before this one was rolled back as a whole, because it ends with a function.
-            String previous = corpus.get(corpus.indexOf(sql) - 1);
-            database.execute(previous.substring(0, previous.indexOf("create function")));
         }
     }
 

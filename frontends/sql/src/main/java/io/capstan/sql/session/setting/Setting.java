@@ -49,7 +49,7 @@ public enum Setting implements SettingDefinition {
             SettingType.MEMORY,
             "The most memory that a statement may hold in rows."),
     CHECK_FUNCTION_BODIES(
-            "check_function_bodies", "on", BOOLEAN, "No effect: users cannot define functions."),
+            "check_function_bodies", "on", BOOLEAN, "Whether CREATE FUNCTION checks the body."),
     CLIENT_ENCODING("client_encoding", "UTF8", SettingType.ENCODING, "The client's character set."),
     CLIENT_MIN_MESSAGES(
             "client_min_messages",

@@ -123,6 +123,10 @@ public final class Settings {
         String least = get(Setting.CLIENT_MIN_MESSAGES);
         if (least.equals("error")
                 || (least.equals("warning") && notice.severity() == Notice.Severity.NOTICE)) return;
+        if (notice.severity() == Notice.Severity.DEBUG && !least.startsWith("debug")) return;
+        if (notice.severity() == Notice.Severity.LOG
+                && !least.startsWith("debug")
+                && !least.equals("log")) return;
         client.notice(notice);
     }
 
@@ -219,6 +223,20 @@ public final class Settings {
             if (!valueIn(current.effective(), setting).equals(valueIn(old, setting)))
                 client.parameterChanged(setting.sqlName(), get(setting));
         }
+    }
+
+    /// Undoes SET LOCAL since `before`, as at the end of a function with a SET clause.
+    public void endLocalValues(Snapshot before) {
+        if (current.session().equals(before.session())) {
+            restore(before);
+            return;
+        }
+        Map<String, String> effective = new TreeMap<>(before.effective());
+        current.session()
+                .forEach((name, value) -> {
+                    if (!value.equals(before.session().get(name))) effective.put(name, value);
+                });
+        restore(snapshotOf(current.session(), effective));
     }
 
     /// READ ONLY ends with the savepoint after which it was set, even if that is released.

@@ -130,6 +130,19 @@ public final class SqlTransaction {
         return new Savepoint(this);
     }
 
+    /// Starts a statement inside a routine, which sees what has been committed by now.
+    public void beginNestedStatement() {
+        if (isolation != Isolation.READ_COMMITTED) return;
+        needsNoCatalogRead = false;
+        checks.beginStatement();
+        store.beginStatement();
+    }
+
+    /// The state before such a statement.
+    public Savepoint stateNow() {
+        return new Savepoint(this);
+    }
+
     /// Under READ COMMITTED, lets the rest of the statement see what has been committed by now.
     public void advanceSnapshot() {
         if (reads.takesNewSnapshot()) store.beginStatement();

@@ -34,7 +34,8 @@ public final class StatementWrites {
     /// nothing else to the table.
     public Consumer<List<@Nullable Object[]>> inserter(WritableTable table, boolean large) {
         TableDefinition definition = table.definition();
-        if (!large || table.stored().hasDescendants()) return writer(table)::insert;
+        if (!large || context.view().isFrozen() || table.stored().hasDescendants())
+            return writer(table)::insert;
         context.transaction().dependOn(definition);
         BulkLoad target =
                 context.transaction().load(definition, definition.storageIds()).orElse(null);
@@ -65,10 +66,7 @@ public final class StatementWrites {
             throw SqlException.unsupported(
                     "writing a non-transactional table and another table in one statement");
         context.transaction().dependOn(definition);
-        var buffer =
-                new WriteBuffer(
-                        context.memory(),
-                        context.transaction().writeTarget(definition, definition.storageIds()));
+        var buffer = new WriteBuffer(context, definition, definition.storageIds());
         if (table.stored().hasDescendants())
             return new TreeWriter(table, buffer, foreignKeys, context);
         return new TableWriter(
@@ -77,8 +75,14 @@ public final class StatementWrites {
 
     /// Hands the writes to the transaction, and enforces the foreign keys.
     public void finish() {
+        context.view().endReading();
         flush();
         foreignKeys.run();
+    }
+
+    /// Hands the writes so far to the transaction, for a statement that runs inside this one.
+    public void publish() {
+        writers.values().forEach(TableWriter::publish);
     }
 
     void flush() {

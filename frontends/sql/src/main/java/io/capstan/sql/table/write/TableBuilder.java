@@ -82,10 +82,7 @@ public final class TableBuilder {
     }
 
     private void write(List<@Nullable Object[]> batch, List<Integer> storageIds) {
-        var buffer =
-                new WriteBuffer(
-                        context.memory(),
-                        context.transaction().writeTarget(table.definition(), storageIds));
+        var buffer = new WriteBuffer(context, table.definition(), storageIds);
         boolean writesRows = storageIds.contains(table.definition().storage().id());
         List<IndexDefinition> unique =
                 table.definition().indexes().stream()

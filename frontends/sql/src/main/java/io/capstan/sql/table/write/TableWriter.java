@@ -79,6 +79,9 @@ public sealed class TableWriter permits TreeWriter {
         buffer.lock(uniqueKeys);
         int addedRows = 0;
         for (KeyedChange change : keyed) {
+            if (change.before() != null)
+                buffer.requireUnchanged(
+                        change.before().key(), change.after() == null ? "deleted" : "updated");
             if (change.before() != null) remove(change.before(), change.after());
             if (change.after() != null) add(change.after(), change.before());
             addedRows += change.before() == null ? 1 : change.after() == null ? -1 : 0;
@@ -202,6 +205,10 @@ public sealed class TableWriter permits TreeWriter {
 
     void lookUpKeys(List<Bytes> keys) {
         buffer.lookUp(keys);
+    }
+
+    void publish() {
+        buffer.publish();
     }
 
     void flush() {

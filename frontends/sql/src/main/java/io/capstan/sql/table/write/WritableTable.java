@@ -132,6 +132,11 @@ public final class WritableTable {
         return routing;
     }
 
+    /// Whether writing a row may run statements that write.
+    public boolean runsVolatileRoutines() {
+        return expressions.callsVolatileRoutines();
+    }
+
     public StoredTable stored() {
         return stored;
     }

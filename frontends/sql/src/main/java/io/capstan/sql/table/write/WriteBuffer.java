@@ -5,8 +5,12 @@ import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.transaction.HiddenWrites;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.StatementView;
 import io.capstan.sql.table.transaction.WriteTarget;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +40,9 @@ final class WriteBuffer {
     private static final int LEAST_STAGED_ROWS = 12_000;
 
     private final WriteTarget target;
+    private final TableDefinition table;
+    private final SqlTransaction transaction;
+    private final StatementView view;
     private final @Nullable HiddenWrites hidden;
     private final StatementMemory memory;
     private final Map<Bytes, @Nullable Bytes> locked = new LinkedHashMap<>();
@@ -47,13 +54,19 @@ final class WriteBuffer {
 
     private final Map<Bytes, @Nullable Bytes> staged = new LinkedHashMap<>();
 
+    /// The keys whose writes the transaction has had before the statement's end.
+    private final Set<Bytes> published = new LinkedHashSet<>();
+
     private boolean hasStaged;
     private long writtenBytes;
     private long chargedBytes;
 
-    WriteBuffer(StatementMemory memory, WriteTarget target) {
-        this.memory = memory;
-        this.target = target;
+    WriteBuffer(TableContext context, TableDefinition table, List<Integer> storageIds) {
+        this.table = table;
+        transaction = context.transaction();
+        view = context.view();
+        memory = context.memory();
+        target = transaction.writeTarget(table, storageIds);
         hidden = target.hiddenWrites().orElse(null);
     }
 
@@ -104,7 +117,19 @@ final class WriteBuffer {
 
     boolean isWritten(Bytes key) {
         if (hasStaged) lookUp(List.of(key));
-        return hasWriteOf(key);
+        return hasWriteOf(key) || published.contains(key);
+    }
+
+    /// The change of a row must not overwrite what a function or trigger has done to it meanwhile.
+    void requireUnchanged(Bytes key, String verb) {
+        if (!view.isFrozen() || isWritten(key) || !view.isChanged(table, key, () -> current(key)))
+            return;
+        throw SqlErrors.of(
+                        SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
+                        "tuple to be %s was already modified by an operation triggered by the current command",
+                        verb)
+                .withHint(
+                        "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.");
     }
 
     void write(Bytes key, @Nullable Bytes value) {
@@ -137,7 +162,13 @@ final class WriteBuffer {
         staged.clear();
         if (hidden == null || hidden.thresholdRows() == 0) return;
         if (locked.size() > LEAST_STAGED_ROWS) locked.clear();
-        if (!isLarge(hidden.thresholdRows()) || !hidden.add(written)) return;
+        if (!isLarge(hidden.thresholdRows())) return;
+        if (view.isFrozen()) {
+            publish();
+            return;
+        }
+        view.beforeWrite(table, written.keySet(), transaction);
+        if (!hidden.add(written)) return;
         hasStaged = true;
         clear();
     }
@@ -148,7 +179,16 @@ final class WriteBuffer {
                 && (hasStaged || 4 * chargedBytes > memory.freeBytes());
     }
 
+    void publish() {
+        for (Bytes key : written.keySet())
+            if (published.add(key)) memory.adjust((long) ENTRY_BYTES + key.length());
+        flush();
+        hasStaged = false;
+        staged.clear();
+    }
+
     void flush() {
+        view.beforeWrite(table, written.keySet(), transaction);
         if (!written.isEmpty()) target.write(written);
         if (hasStaged) Objects.requireNonNull(hidden).show();
         clear();

@@ -2,6 +2,7 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.activity.CommandProgress;
+import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public interface WriteContext extends TableContext {
     /// The writes of the running statement.
     StatementWrites writes();
+
+    /// Those of the routine whose schema statement is running.
+    VariableValues variables();
 
     DeferredChecks deferredChecks();
 

@@ -1,0 +1,47 @@
+package io.capstan.sql.function;
+
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A routine of the catalog, as a call sees it.
+///
+/// @param definition takes one argument for each parameter; a variadic one takes an array
+/// @param defaults the SQL of the defaults of the last parameters
+/// @param outputPositions the parameters of a procedure that give its result
+public record UserRoutine(
+        Identity identity,
+        FunctionDefinition definition,
+        List<String> defaults,
+        boolean isProcedure,
+        List<Integer> outputPositions) {
+    /// Which routine a [FunctionBody] calls, and how a stored expression writes the call.
+    ///
+    /// @param sqlName with its schema, and quoted where SQL needs that
+    public record Identity(int oid, String sqlName, boolean isVariadic) {}
+
+    /// The body of a routine of the catalog.
+    public interface Body {
+        Identity identity();
+    }
+
+    /// Runs a function or procedure in the session.
+    public record ScalarBody(Identity identity) implements FunctionBody.Scalar, Body {
+        @Override
+        public @Nullable Object apply(Arguments arguments) {
+            return arguments.context().routines().call(identity.oid(), arguments);
+        }
+    }
+
+    /// Runs a set-returning function in the session.
+    public record SetBody(Identity identity) implements FunctionBody.SetReturning, Body {
+        @Override
+        public Iterator<? extends @Nullable Object> rows(Arguments arguments) {
+            return arguments.context().routines().rows(identity.oid(), arguments);
+        }
+    }
+
+    public List<Signature.Part> parameters() {
+        return definition.signature().parameters();
+    }
+}

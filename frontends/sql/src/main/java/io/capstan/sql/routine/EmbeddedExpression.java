@@ -1,0 +1,100 @@
+package io.capstan.sql.routine;
+
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An expression in the body of a function. It means `SELECT expression`, but one that needs no
+/// rows is evaluated directly over the frame's slots.
+public final class EmbeddedExpression extends Embedded {
+    public static final String PREFIX = "SELECT ";
+
+    private final EmbeddedStatement query;
+    private final @Nullable Expr sole;
+    private StatementBinder.@Nullable Direct direct;
+    private SqlType type = SqlType.TEXT;
+
+    /// `syntax` is that of the text after [#PREFIX].
+    public EmbeddedExpression(String text, Query syntax, VariableScope scope, String contextLabel) {
+        super(text, scope, contextLabel);
+        query = new EmbeddedStatement(text, syntax, scope, contextLabel, PREFIX.length());
+        sole = soleExpression(syntax);
+    }
+
+    /// The only thing that the query selects, if it has no other clause and no subquery.
+    static @Nullable Expr soleExpression(Query query) {
+        if (!(query.body() instanceof Query.Select select)
+                || !query.equals(Query.of(select))
+                || select.items().size() != 1
+                || !select.from().isEmpty()
+                || select.where() != null
+                || !select.groupBy().isEmpty()
+                || select.having() != null
+                || !select.windows().isEmpty()) return null;
+        Expr expr = select.items().getFirst().expr();
+        boolean expands =
+                expr instanceof Expr.Star
+                        || (expr instanceof Expr.FieldAccess access && access.field() == null);
+        return expands || hasSubquery(expr) ? null : expr;
+    }
+
+    private static boolean hasSubquery(Expr expr) {
+        return expr instanceof Expr.ScalarSubquery
+                || expr instanceof Expr.Exists
+                || expr instanceof Expr.ArraySubquery
+                || expr instanceof Expr.SubqueryComparison
+                || Exprs.children(expr).stream().anyMatch(EmbeddedExpression::hasSubquery);
+    }
+
+    /// The type of the value that [#evaluate] has just returned.
+    public SqlType type() {
+        return type;
+    }
+
+    public @Nullable Object evaluate(Frame frame) {
+        if (sole != null && !isBoundFor(frame)) bindDirectly(sole, frame);
+        StatementBinder.Direct bound = direct;
+        if (bound == null) return evaluateQuery(frame);
+        Object value = bound.expression().evaluate(frame.execution(bound.slotCount()));
+        type = bound.type();
+        return value;
+    }
+
+    private void bindDirectly(Expr expr, Frame frame) {
+        try {
+            direct =
+                    this.<StatementBinder.@Nullable Direct>bind(
+                            frame,
+                            variables ->
+                                    StatementBinder.forDefinitions(frame.session().names())
+                                            .withVariables(variables)
+                                            .direct(expr));
+        } catch (SqlException error) {
+            throw located(error, PREFIX.length());
+        }
+    }
+
+    private @Nullable Object evaluateQuery(Frame frame) {
+        List<@Nullable Object[]> rows = new ArrayList<>(2);
+        List<SqlType.Field> columns =
+                Objects.requireNonNull(query.run(frame, 2, rows).rowType()).fields();
+        if (columns.size() != 1)
+            throw SqlErrors.of(SqlState.SYNTAX_ERROR, "query returned %s columns", columns.size())
+                    .addContext("query: " + text());
+        if (rows.size() > 1)
+            throw new SqlException(
+                            SqlState.CARDINALITY_VIOLATION, "query returned more than one row")
+                    .addContext("query: " + text());
+        type = columns.getFirst().type();
+        return rows.isEmpty() ? null : rows.getFirst()[0];
+    }
+}

@@ -1,0 +1,183 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.ResultColumn;
+import io.capstan.sql.ddl.ConcurrentIndexes;
+import io.capstan.sql.ddl.DdlStatements;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.routine.EmbeddedStatement;
+import io.capstan.sql.routine.Frame;
+import io.capstan.sql.routine.RoutineSession;
+import io.capstan.sql.routine.StatementNames;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.write.DeferredChecks;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements of routines inside the session's present statement.
+///
+/// Each has its own writes, memory and [view][StatementView], and computes its rows before it
+/// returns. One of a VOLATILE routine sees all earlier writes of the statements around it. Under
+/// READ COMMITTED it takes a new snapshot, unless one of these is still reading; it is then also
+/// repeated by itself after a change of the schema, as [StatementRunner] repeats the outermost one.
+final class NestedStatements {
+    /// After this many attempts, the statement around it gets the conflict.
+    private static final int MAX_ATTEMPTS = 30;
+
+    private record Cached(Plan plan) implements RoutineSession.CachedPlan {}
+
+    private final EngineSession session;
+    private final SessionContext context;
+
+    NestedStatements(EngineSession session) {
+        this.session = session;
+        this.context = session.context();
+    }
+
+    RoutineSession.Outcome run(
+            EmbeddedStatement statement,
+            Frame frame,
+            long maxRows,
+            @Nullable List<@Nullable Object[]> rows) {
+        Statement syntax = statement.syntax();
+        StatementNames.requireAllowed(syntax, frame.isReadOnly());
+        if (syntax instanceof Ddl ddl && ConcurrentIndexes.handles(ddl))
+            throw SqlErrors.of(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    "%s CONCURRENTLY cannot be executed from a function",
+                    DdlStatements.command(ddl));
+        context.deadline().check();
+        if (!frame.isReadOnly()) context.publishWrites();
+
+        if (frame.isReadOnly()
+                || !context.view().needsNoSnapshot()
+                || !StatementPlanner.needsStore(syntax))
+            return attempt(statement, frame, maxRows, rows);
+        context.transaction().beginNestedStatement();
+        if (!(syntax instanceof Query || syntax instanceof Dml))
+            return attempt(statement, frame, maxRows, rows);
+        return repeat(statement, frame, maxRows, rows);
+    }
+
+    private RoutineSession.Outcome repeat(
+            EmbeddedStatement statement,
+            Frame frame,
+            long maxRows,
+            @Nullable List<@Nullable Object[]> rows) {
+        TransactionState state = context.state();
+        SqlTransaction transaction = context.transaction();
+        SqlTransaction.Savepoint before = transaction.stateNow();
+        DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
+        long cursors = state.cursors().savepoint();
+        int notices = context.routineNotices().position();
+        boolean wasRepeatable = context.beginRepeatablePart();
+        try {
+            for (int attempt = 1; ; attempt++) {
+                boolean isOutdated = false;
+                try {
+                    return verifiedAttempt(statement, frame, maxRows, rows);
+                } catch (StatementRestart restart) {
+                    if (!mayRepeat(attempt, rows))
+                        throw wasRepeatable ? restart : StatementRestart.refusal();
+                } catch (KvException failure) {
+                    isOutdated = failure.kind() == KvException.Kind.EXPECTATION_FAILED;
+                    if (!isOutdated || !mayRepeat(attempt, rows)) throw failure;
+                }
+                state.cursors().rollbackTo(cursors);
+                state.deferredChecks().rollbackTo(checks);
+                context.routineNotices().rewind(notices);
+                if (isOutdated) transaction.recover(before);
+                else transaction.rollbackTo(before);
+                transaction.beginNestedStatement();
+            }
+        } finally {
+            if (!wasRepeatable) context.forbidRepetition();
+        }
+    }
+
+    private boolean mayRepeat(int attempt, @Nullable List<@Nullable Object[]> rows) {
+        return attempt < MAX_ATTEMPTS && context.isRepeatable() && (rows == null || rows.isEmpty());
+    }
+
+    /// A handler must not catch an error that only means that the cached catalog is old.
+    private RoutineSession.Outcome verifiedAttempt(
+            EmbeddedStatement statement,
+            Frame frame,
+            long maxRows,
+            @Nullable List<@Nullable Object[]> rows) {
+        try {
+            return attempt(statement, frame, maxRows, rows);
+        } catch (SqlException error) {
+            if (error.state().code().startsWith("42")) context.transaction().verifyCatalog();
+            if (error.state().isConstraintViolation())
+                context.transaction().requireLockedTablesUnchanged();
+            throw error;
+        }
+    }
+
+    private RoutineSession.Outcome attempt(
+            EmbeddedStatement statement,
+            Frame frame,
+            long maxRows,
+            @Nullable List<@Nullable Object[]> rows) {
+        Plan plan = plan(statement, frame);
+        SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
+        try {
+            StatementResult result = plan.run(frame.values());
+            SqlType rowType = plan.columns().map(NestedStatements::rowType).orElse(null);
+            long count = read(result, maxRows, rows);
+            if (statement.syntax() instanceof Command.DeclareCursor)
+                context.state().cursors().detachRunning(context.memoryLimitBytes());
+            else result.close();
+            if (!(statement.syntax() instanceof Query)) count = Math.max(count, result.rowCount());
+            return new RoutineSession.Outcome(
+                    rowType,
+                    count,
+                    plan instanceof CallCommand call ? call.outputArguments() : List.of());
+        } finally {
+            context.endNested(enclosing);
+        }
+    }
+
+    private Plan plan(EmbeddedStatement statement, Frame frame) {
+        if (statement.cachedPlan(frame) instanceof Cached(Plan plan)
+                && (plan instanceof RowPlan rows
+                        ? !rows.isOutdated()
+                        : plan instanceof CallCommand)) return plan;
+        return statement
+                .plan(
+                        frame,
+                        variables ->
+                                new Cached(
+                                        new StatementPlanner(session, null, variables)
+                                                .plan(statement.syntax())))
+                .plan();
+    }
+
+    private static long read(
+            StatementResult result, long maxRows, @Nullable List<@Nullable Object[]> rows) {
+        long count = 0;
+        for (; count < maxRows; count++) {
+            @Nullable Object[] row = result.next();
+            if (row == null) break;
+            if (rows != null) rows.add(row);
+        }
+        return count;
+    }
+
+    static SqlType rowType(List<ResultColumn> columns) {
+        List<SqlType.Field> fields = new ArrayList<>(columns.size());
+        for (ResultColumn column : columns)
+            fields.add(new SqlType.Field(column.name(), column.type()));
+        return SqlType.record(fields);
+    }
+}

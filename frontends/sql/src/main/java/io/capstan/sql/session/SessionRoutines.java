@@ -1,0 +1,378 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.request.Outcome;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.binder.Variables;
+import io.capstan.sql.dml.DmlPlan;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.RoutineCalls;
+import io.capstan.sql.function.TriggerCall;
+import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.plpgsql.Program;
+import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.routine.EmbeddedStatement;
+import io.capstan.sql.routine.Frame;
+import io.capstan.sql.routine.ResultSet;
+import io.capstan.sql.routine.RoutineLanguages;
+import io.capstan.sql.routine.RoutineSession;
+import io.capstan.sql.routine.Specialization;
+import io.capstan.sql.routine.SqlBody;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.RoutineOptions;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.type.RecordValue;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Calls the routines of one session, and gives their bodies what they need of it.
+final class SessionRoutines implements RoutineCalls, RoutineSession {
+    /// No statement can name a savepoint so.
+    private static final String SUBTRANSACTION = "";
+
+    /// A recursion notices a cancel request or its deadline after at most this many calls.
+    private static final int CALLS_PER_INTERRUPT_CHECK = 64;
+
+    private final EngineSession session;
+    private final SessionContext context;
+    private final NestedStatements statements;
+    private final CompiledRoutines compiled = new CompiledRoutines();
+    private final StackGuard stack = new StackGuard();
+    private final List<Frame> frames = new ArrayList<>();
+
+    /// The running calls that rule out COMMIT: all but DO and plain procedures in PL/pgSQL.
+    private int atomicCalls;
+
+    private int subtransactions;
+    private int calls;
+    private int cursorNumber;
+    private @Nullable CatalogNamespace names;
+    private Settings.@Nullable Snapshot settingsOfNames;
+    private @Nullable StatementMemory budgetOwner;
+    private @Nullable MemoryBudget budget;
+
+    SessionRoutines(EngineSession session) {
+        this.session = session;
+        this.context = session.context();
+        this.statements = new NestedStatements(session);
+    }
+
+    boolean isRunning() {
+        return !frames.isEmpty();
+    }
+
+    @Override
+    public @Nullable Object call(int oid, Arguments arguments) {
+        return call(oid, arguments, null);
+    }
+
+    @Override
+    public Iterator<? extends @Nullable Object> rows(int oid, Arguments arguments) {
+        var results = new ResultSet(memory());
+        var _ = call(oid, arguments, results);
+        return results;
+    }
+
+    private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
+        ResolvedCall call = arguments.call();
+        return this.<@Nullable Object>run(
+                oid,
+                () ->
+                        compiled.get(oid, call.argumentTypes(), call.resultType(), 0, this)
+                                .body()
+                                .call(this, arguments.all(), results));
+    }
+
+    @Override
+    public @Nullable RecordValue callTrigger(int oid, TriggerCall call) {
+        return this.<@Nullable RecordValue>run(
+                oid,
+                () ->
+                        ((Program)
+                                        compiled.get(
+                                                        oid,
+                                                        List.of(),
+                                                        SqlType.of(TypeKind.TRIGGER),
+                                                        call.trigger().tableOid(),
+                                                        this)
+                                                .body())
+                                .fire(this, call));
+    }
+
+    void runBlock(Command.Do block) {
+        if (RoutineLanguages.find(block.language()) != RoutineDefinition.Language.PLPGSQL)
+            throw SqlErrors.of(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "language \"%s\" does not support inline code execution",
+                    block.language());
+        beforeCall();
+        RoutineDefinition definition = RoutineDefinition.ofBlock(block.body());
+        var _ =
+                new Program(
+                                new Specialization(
+                                        definition, List.of(), SqlType.VOID, definition.name()),
+                                this)
+                        .call(this, new Object[0], null);
+    }
+
+    private void beforeCall() {
+        names = null;
+        if (frames.isEmpty()) context.verifyCatalogForRoutines();
+    }
+
+    private <T extends @Nullable Object> T run(int oid, Supplier<T> body) {
+        beforeCall();
+        RoutineDefinition routine = CompiledRoutines.definition(oid, names());
+        RoutineOptions options = routine.options();
+        boolean mayCommit =
+                routine.isProcedure()
+                        && routine.body().language() == RoutineDefinition.Language.PLPGSQL
+                        && options.settings().isEmpty()
+                        && !options.isSecurityDefiner();
+        StatementResult enclosing = context.state().cursors().suspendRunning();
+        if (!mayCommit) atomicCalls++;
+        try {
+            return options.settings().isEmpty()
+                    ? body.get()
+                    : withSettings(options.settings(), body);
+        } catch (StackOverflowError _) {
+            throw StackGuard.exceeded();
+        } finally {
+            if (!mayCommit) atomicCalls--;
+            context.state().cursors().setRunning(enclosing);
+        }
+    }
+
+    /// What the body changes with a plain SET outlasts the call.
+    private <T extends @Nullable Object> T withSettings(
+            List<String> assignments, Supplier<T> body) {
+        Settings settings = context.settings();
+        Settings.Snapshot before = settings.snapshot();
+        try {
+            for (String assignment : assignments) {
+                int equals = assignment.indexOf('=');
+                settings.set(
+                        assignment.substring(0, equals), assignment.substring(equals + 1), true);
+            }
+            return body.get();
+        } finally {
+            settings.endLocalValues(before);
+        }
+    }
+
+    @Override
+    public List<Integer> validate(int oid) {
+        names = null;
+        RoutineDefinition definition = CompiledRoutines.definition(oid, names());
+        boolean isStandard = definition.body().language() == RoutineDefinition.Language.STANDARD;
+        if (!isStandard && !context.isEnabled("check_function_bodies")) return List.of();
+        Set<Integer> used = new LinkedHashSet<>();
+        var _ =
+                withSettings(
+                        definition.options().settings(),
+                        () -> {
+                            if (CompiledRoutines.compile(
+                                                    Specialization.forValidation(
+                                                            definition, names()),
+                                                    this)
+                                            instanceof SqlBody body
+                                    && !definition.isPolymorphic())
+                                body.validate(
+                                        this,
+                                        (statement, variables) ->
+                                                columns(statement, variables, used));
+                            return used;
+                        });
+        return isStandard ? List.copyOf(used) : List.of();
+    }
+
+    @Override
+    public String assignment(String name, List<String> values) {
+        String value =
+                values.isEmpty()
+                        ? context.settings().get(name)
+                        : SettingCommands.value(new Command.Set(name, values, false));
+        String assignment = Settings.canonicalName(name) + "=" + value;
+        return withSettings(List.of(assignment), () -> assignment);
+    }
+
+    private @Nullable SqlType columns(Statement statement, Variables variables, Set<Integer> used) {
+        if (!(statement instanceof Query
+                || statement instanceof Dml
+                || statement instanceof Command.Call)) return null;
+        StatementBinder binder =
+                StatementBinder.withoutParameters(names(), DmlPlan.binder(context))
+                        .withVariables(variables);
+        Plan plan =
+                statement instanceof Command.Call call
+                        ? new CallCommand(context, call, binder)
+                        : new RowPlan(statement, binder, context);
+        binder.namedRelations().forEach(relation -> used.add(relation.oid()));
+        if (statement instanceof Dml dml)
+            names().find(dml.table().name()).ifPresent(table -> used.add(table.oid()));
+        used.addAll(binder.usedObjects());
+        return plan instanceof CallCommand
+                ? null
+                : plan.columns().map(NestedStatements::rowType).orElse(null);
+    }
+
+    /// Each expression asks, so the answer is kept until a statement or a setting may have changed
+    /// it.
+    @SuppressWarnings("ReferenceEquality")
+    @Override
+    public CatalogNamespace names() {
+        if (names == null || settingsOfNames != context.settings().snapshot()) {
+            settingsOfNames = context.settings().snapshot();
+            names = context.names();
+        }
+        return names;
+    }
+
+    @Override
+    public StatementContext context() {
+        return context;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        if (budget == null || !context.memory().equals(budgetOwner)) {
+            budgetOwner = context.memory();
+            budget = new MemoryBudget(budgetOwner, context.memoryLimitBytes());
+        }
+        return budget;
+    }
+
+    @Override
+    public Frame frame() {
+        return frames.getLast();
+    }
+
+    @Override
+    public void enter(Frame frame) {
+        stack.requireRoom(frames.size());
+        if (++calls % CALLS_PER_INTERRUPT_CHECK == 0) context.deadline().check();
+        frames.add(frame);
+    }
+
+    @Override
+    public void leave() {
+        frames.removeLast();
+    }
+
+    @Override
+    public String callStack() {
+        List<String> lines = new ArrayList<>();
+        for (Frame frame : frames.reversed()) frame.describe(lines);
+        return String.join("\n", lines);
+    }
+
+    @Override
+    public List<Statement> parse(String text) {
+        return context.accounting().parseNested(text, context.settings()::notice);
+    }
+
+    @Override
+    public Outcome run(
+            EmbeddedStatement statement,
+            Frame frame,
+            long maxRows,
+            @Nullable List<@Nullable Object[]> rows) {
+        try {
+            return statements.run(statement, frame, maxRows, rows);
+        } finally {
+            names = null;
+        }
+    }
+
+    /// A conflict is not caught: the store may have ended the transaction, and a repetition may
+    /// succeed.
+    @Override
+    public @Nullable SqlException inSubtransaction(Runnable work) {
+        TransactionState state = context.state();
+        if (!frame().isReadOnly()) context.publishWrites();
+        state.savepoint(SUBTRANSACTION);
+        subtransactions++;
+        SqlException caught = null;
+        try {
+            work.run();
+        } catch (SqlException error) {
+            caught = error;
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
+            caught = (SqlException) StoreErrors.translate(failure, context.database());
+        } finally {
+            subtransactions--;
+            names = null;
+            state.endSubtransaction(SUBTRANSACTION, caught != null);
+        }
+        return caught;
+    }
+
+    @Override
+    public void endTransaction(boolean commit, boolean chain) {
+        TransactionState state = context.state();
+        if (atomicCalls > 0 || state.isInBlock())
+            throw new SqlException(
+                    SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
+        if (subtransactions > 0)
+            throw SqlErrors.of(
+                    SqlState.INVALID_TRANSACTION_TERMINATION,
+                    "cannot %s while a subtransaction is active",
+                    commit ? "commit" : "roll back");
+        Settings settings = context.settings();
+        String isolation = settings.get(Setting.TRANSACTION_ISOLATION);
+        String readOnly = settings.get(Setting.TRANSACTION_READ_ONLY);
+        if (commit) session.runner().commitWithinStatement();
+        else state.rollback();
+        context.forbidRepetition();
+        names = null;
+        if (chain) {
+            settings.set(Setting.TRANSACTION_ISOLATION.sqlName(), isolation, true);
+            settings.set(Setting.TRANSACTION_READ_ONLY.sqlName(), readOnly, true);
+        }
+        var _ = state.start(StatementRunner.Mode.ONE_OF_SEVERAL).beginStatement(false);
+    }
+
+    @Override
+    public void notice(Notice notice) {
+        if (context.routineNotices().isFull()) context.forbidRepetition();
+        if (context.routineNotices().isNew(notice)) context.settings().notice(notice);
+    }
+
+    @Override
+    public @Nullable String setting(String name) {
+        return context.settings().find(name).orElse(null);
+    }
+
+    @Override
+    public boolean hasCursor(String name) {
+        return context.state().cursors().isDeclared(name);
+    }
+
+    @Override
+    public String unusedCursorName() {
+        String name;
+        do name = "<unnamed portal " + ++cursorNumber + ">";
+        while (hasCursor(name));
+        return name;
+    }
+}

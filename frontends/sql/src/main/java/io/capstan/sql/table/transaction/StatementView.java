@@ -1,0 +1,212 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What one statement reads while the statements of its functions and triggers run inside it.
+///
+/// The store shows a transaction all its writes. A statement must not see those that were made
+/// after it began: `SELECT add_row(id) FROM t` would never end. So the view of a statement that may
+/// run others is **frozen**. It keeps the earlier value of each key that is written in a table
+/// which the statement reads, and shows that value to its readers.
+public final class StatementView {
+    /// A node of the tree, and the objects around its key and value.
+    private static final int ENTRY_BYTES = 128;
+
+    private record Earlier(Bytes key, @Nullable Bytes value) {}
+
+    private final @Nullable StatementView enclosing;
+    private final boolean sharesView;
+
+    /// By the oid of the table, then in the order of its scans. Null unless the view is frozen.
+    private @Nullable Map<Integer, NavigableMap<Bytes, Earlier>> earlier;
+
+    private @Nullable StatementMemory memory;
+    private boolean isReading;
+
+    /// For an outermost statement.
+    public StatementView() {
+        this(null, false);
+    }
+
+    /// With `sharesView`, as in a STABLE function, the statement sees what the enclosing one sees.
+    public StatementView(@Nullable StatementView enclosing, boolean sharesView) {
+        this.enclosing = enclosing;
+        this.sharesView = sharesView;
+    }
+
+    /// Whether the readers may have to correct what the store returns.
+    public boolean showsEarlierValues() {
+        return earlier != null
+                || (sharesView && enclosing != null && enclosing.showsEarlierValues());
+    }
+
+    /// Call it before the statement reads. Its readers must then ask for plain pages.
+    public void freeze(StatementMemory statementMemory) {
+        if (earlier == null) earlier = new TreeMap<>();
+        memory = statementMemory;
+    }
+
+    public boolean isFrozen() {
+        return earlier != null;
+    }
+
+    /// The statement reads the table, now or later.
+    public void reads(TableDefinition table) {
+        isReading = true;
+        if (earlier != null) earlier.computeIfAbsent(table.oid(), _ -> new TreeMap<>());
+    }
+
+    /// The statement has read all its rows.
+    public void endReading() {
+        isReading = false;
+        earlier = null;
+    }
+
+    /// Whether this statement and all around it could do with a newer snapshot.
+    public boolean needsNoSnapshot() {
+        return !isReading && (enclosing == null || enclosing.needsNoSnapshot());
+    }
+
+    /// Whether the statement can hand its writes to the transaction without reading them again.
+    public boolean mayPublish() {
+        return !isReading || earlier != null;
+    }
+
+    /// The rows of a table as the statement sees them.
+    public RowStore reader(TableDefinition table, RowStore rows) {
+        reads(table);
+        return corrected(table, rows);
+    }
+
+    private RowStore corrected(TableDefinition table, RowStore rows) {
+        NavigableMap<Bytes, Earlier> values = earlierIn(table);
+        RowStore own = values == null ? rows : new FrozenRows(table, rows, values);
+        return sharesView && enclosing != null ? enclosing.corrected(table, own) : own;
+    }
+
+    private @Nullable NavigableMap<Bytes, Earlier> earlierIn(TableDefinition table) {
+        return earlier == null ? null : earlier.get(table.oid());
+    }
+
+    /// Call it before these keys are written in the transaction.
+    public void beforeWrite(
+            TableDefinition table, Collection<Bytes> keys, SqlTransaction transaction) {
+        if (enclosing != null) enclosing.beforeWrite(table, keys, transaction);
+        NavigableMap<Bytes, Earlier> known = earlierIn(table);
+        if (known == null) return;
+        List<Bytes> missing =
+                keys.stream().filter(key -> !known.containsKey(place(table, key))).toList();
+        Iterator<@Nullable Bytes> values = transaction.rows(table).getAll(missing).iterator();
+        for (Bytes key : missing) {
+            Bytes value = values.next();
+            Objects.requireNonNull(memory)
+                    .adjust(
+                            (long) ENTRY_BYTES
+                                    + key.length()
+                                    + (value == null ? 0 : value.length()));
+            known.put(place(table, key), new Earlier(key, value));
+        }
+    }
+
+    /// Whether a statement inside this one has given the key its `current` value.
+    public boolean isChanged(TableDefinition table, Bytes key, Supplier<@Nullable Bytes> current) {
+        NavigableMap<Bytes, Earlier> known = earlierIn(table);
+        Earlier found = known == null ? null : known.get(place(table, key));
+        return found != null && !Objects.equals(found.value(), current.get());
+    }
+
+    private static Bytes place(TableDefinition table, Bytes key) {
+        return table.storage().keyspace().ordered() ? key : Partitioning.HASH.routingKey(key);
+    }
+
+    /// Locks give the newest values, as they do after the change of another transaction.
+    private record FrozenRows(
+            TableDefinition table, RowStore rows, NavigableMap<Bytes, Earlier> earlier)
+            implements RowStore {
+        @Override
+        public List<@Nullable Bytes> getAll(List<Bytes> keys) {
+            List<@Nullable Bytes> values = new ArrayList<>(rows.getAll(keys));
+            for (int i = 0; i < keys.size() && !earlier.isEmpty(); i++) {
+                Earlier found = earlier.get(place(table, keys.get(i)));
+                if (found != null) values.set(i, found.value());
+            }
+            return values;
+        }
+
+        @Override
+        public KvPage scan(KvScan scan) {
+            KvPage page = rows.scan(scan);
+            if (earlier.isEmpty()) return page;
+            var merged = new TreeMap<Bytes, KvPage.Entry>();
+            for (KvPage.Entry entry : page.entries()) merged.put(place(table, entry.key()), entry);
+            boolean ordered = table.storage().keyspace().ordered();
+            Bytes start =
+                    scan.continuation() != null
+                            ? scan.continuation()
+                            : ordered ? scan.from() : Bytes.EMPTY;
+            Bytes end =
+                    page.continuation() != null
+                            ? page.continuation()
+                            : ordered ? scan.to() : Bytes.EMPTY;
+            (end.isEmpty() ? earlier.tailMap(start) : earlier.subMap(start, end))
+                    .forEach((place, old) -> {
+                        if (old.value() == null) merged.remove(place);
+                        else if (isIn(scan, old.key()))
+                            merged.put(place, new KvPage.Entry(old.key(), old.value()));
+                    });
+            return new KvPage(List.copyOf(merged.values()), page.continuation());
+        }
+
+        private static boolean isIn(KvScan scan, Bytes key) {
+            return key.compareTo(scan.from()) >= 0
+                    && (scan.to().isEmpty() || key.compareTo(scan.to()) < 0);
+        }
+
+        @Override
+        public KvPage scanVerified(KvScan scan) {
+            return rows.scanVerified(scan);
+        }
+
+        @Override
+        public void prepareToLock() {
+            rows.prepareToLock();
+        }
+
+        @Override
+        public void requireSameTable() {
+            rows.requireSameTable();
+        }
+
+        @Override
+        public boolean anyMoved(List<Bytes> keys) {
+            return rows.anyMoved(keys);
+        }
+
+        @Override
+        public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
+            return rows.lock(keys, lock);
+        }
+
+        @Override
+        public void write(Map<Bytes, @Nullable Bytes> values) {
+            throw Invariant.violation("a reader writes");
+        }
+    }
+}
