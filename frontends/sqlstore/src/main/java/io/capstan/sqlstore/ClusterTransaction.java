@@ -78,8 +78,17 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public void readBefore(long unixMillis) {
-        HybridTime time = HybridTime.ofMillis(Math.max(2, unixMillis)).previous();
-        keyspaces.runOnAnyThread(() -> transaction.readAt(time));
+        useSnapshot(HybridTime.ofMillis(Math.max(2, unixMillis)).previous().value());
+    }
+
+    @Override
+    public long exportSnapshot() {
+        return transaction.snapshotTime().value();
+    }
+
+    @Override
+    public void useSnapshot(long exported) {
+        keyspaces.runOnAnyThread(() -> transaction.readAt(new HybridTime(exported)));
     }
 
     @Override

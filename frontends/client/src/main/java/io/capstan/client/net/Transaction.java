@@ -239,6 +239,12 @@ public final class Transaction implements AutoCloseable {
         port.run(() -> core.readAt(time));
     }
 
+    /// The time as of which it has last read, which another transaction can [read at][#readAt].
+    /// Zero before its first read. Call it while no read is running.
+    public HybridTime snapshotTime() {
+        return core.snapshotInUse().time();
+    }
+
     /// A wait for a lock fails with `CAP-1803` within 200 ms after the condition becomes true. It
     /// is evaluated on the client's thread.
     public void stopWaitingIf(BooleanSupplier condition) {

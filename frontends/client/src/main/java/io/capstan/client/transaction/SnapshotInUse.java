@@ -17,7 +17,7 @@ public final class SnapshotInUse {
         ended = true;
     }
 
-    HybridTime time() {
+    public HybridTime time() {
         return time;
     }
 

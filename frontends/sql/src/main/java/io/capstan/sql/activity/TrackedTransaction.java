@@ -200,6 +200,16 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+    public long exportSnapshot() {
+        return store.exportSnapshot();
+    }
+
+    @Override
+    public void useSnapshot(long exported) {
+        store.useSnapshot(exported);
+    }
+
+    @Override
     public void beginStatement() {
         store.beginStatement();
     }

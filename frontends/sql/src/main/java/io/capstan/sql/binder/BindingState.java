@@ -297,7 +297,9 @@ final class BindingState {
 
     /// What collects the meaning of the names in `scope`, if these are in the statement's own text.
     Optional<ExplicitViewText> viewText(Scope scope) {
-        return Optional.ofNullable(viewText).filter(_ -> scope.namespace().equals(namespace));
+        return viewText != null && scope.namespace().equals(namespace)
+                ? Optional.of(viewText)
+                : Optional.empty();
     }
 
     /// Notes that the statement uses a type, routine or collation that a user has defined.

@@ -157,6 +157,11 @@ record CompositeBinder(ExpressionBinder binder) {
         if (container.type().is(SqlType.JSONB)) {
             return jsonPath(container, steps);
         }
+        if (container.type().is(SqlType.NAME)
+                && steps.size() == 1
+                && last instanceof Expr.Subscript step) {
+            return characterOfName(container, step);
+        }
         if (!container.type().hasElements()) {
             throw cannotSubscript(container.type()).at(container.position());
         }
@@ -177,6 +182,16 @@ record CompositeBinder(ExpressionBinder binder) {
         return steps.stream().anyMatch(Expr.Slice.class::isInstance)
                 ? new Composite.Slice(container.value(), lower, upper)
                 : new Composite.Element(container.value(), upper);
+    }
+
+    /// A `name` is also an array of its characters, counted from 0.
+    private Expression characterOfName(Operand name, Expr.Subscript step) {
+        Coercions coercions = binder.coercions();
+        Operand one = name.with(new Constant(1L, SqlType.INT4));
+        Operand place =
+                name.with(coercions.operator("+", name.with(subscript(step.index(), 0)), one));
+        return coercions.explicit(
+                name.with(coercions.function("substr", name, place, one)), SqlType.CHAR);
     }
 
     Expression subscript(@Nullable Expr expr, long ifAbsent) {

@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.QueryText;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 public final class ExplicitViewText {
     private final Namespace reader;
     private final QueryText text;
+    final QueryMeaning meaning = new QueryMeaning();
 
     private ExplicitViewText(Namespace reader, QueryText text) {
         this.reader = reader;
@@ -37,13 +39,7 @@ public final class ExplicitViewText {
     public static String of(View view, String storedSql, Namespace reader) {
         var explicit = new ExplicitViewText(reader, new QueryText(storedSql));
         Namespace names = reader.forView(view);
-        var state =
-                new BindingState(
-                        names,
-                        new ParameterTypes(List.of(), 0),
-                        (_, _) -> {
-                            throw SqlException.unsupported("a data-modifying statement in a view");
-                        });
+        BindingState state = newState(names);
         state.collect(explicit);
         Query query = explicit.text.parse();
         BoundQuery bound;
@@ -58,6 +54,49 @@ public final class ExplicitViewText {
         return bound.columns().stream().map(NamedValue::name).toList().equals(columns)
                 ? explicit.text.edited()
                 : renamed(explicit.text.edited(), view.name(), columns);
+    }
+
+    /// The query in PostgreSQL's layout, with its leading space. It is the result of [#of] for a
+    /// query with syntax that [QueryPrinter] does not know.
+    public static String printed(
+            View view, String storedSql, Namespace reader, boolean pretty, int wrapColumn) {
+        var explicit = new ExplicitViewText(reader, new QueryText(storedSql));
+        Namespace names = reader.forView(view);
+        BindingState state = newState(names);
+        state.collect(explicit);
+        Query query = explicit.text.parse();
+        List<String> columns = view.columns().stream().map(Column::name).toList();
+        try {
+            var _ = state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query));
+            String printed =
+                    new QueryPrinter(
+                                    explicit.meaning,
+                                    explicit.text.source(),
+                                    names,
+                                    reader,
+                                    pretty,
+                                    wrapColumn)
+                            .print(query, columns);
+            BindingState again = newState(names);
+            Query reread = Parser.parseQuery(printed);
+            BoundQuery bound =
+                    again.bindView(() -> new QueryBinder(again, Scope.root(names)).bind(reread));
+            if (explicit.text.keepsItsClausesIn(printed)
+                    && bound.columns().stream().map(NamedValue::name).toList().equals(columns))
+                return printed;
+        } catch (SqlException _) {
+            state.checkInterrupt();
+        }
+        return " " + of(view, storedSql, reader);
+    }
+
+    private static BindingState newState(Namespace names) {
+        return new BindingState(
+                names,
+                new ParameterTypes(List.of(), 0),
+                (_, _) -> {
+                    throw SqlException.unsupported("a data-modifying statement in a view");
+                });
     }
 
     private static String renamed(String query, String alias, List<String> columns) {
@@ -83,6 +122,7 @@ public final class ExplicitViewText {
     }
 
     void column(Expr.ColumnRef reference, NamedValue column, Scope scope) {
+        meaning.noteColumn(reference, column, scope);
         if (reference.qualifier().isEmpty()) {
             nameOf(column, List.of(), scope)
                     .ifPresent(name -> text.replaceName(reference.position(), name));
@@ -91,6 +131,7 @@ public final class ExplicitViewText {
 
     /// The star stays if no name reaches one of its columns, because another has the same.
     void star(Expr.Star star, List<NamedValue> columns, Scope scope) {
+        meaning.noteStar(star, columns, scope);
         List<String> names =
                 columns.stream()
                         .flatMap(column -> nameOf(column, star.qualifier(), scope).stream())
@@ -101,6 +142,7 @@ public final class ExplicitViewText {
     }
 
     void fields(Expr row, List<NamedValue> fields) {
+        meaning.fields.put(row, fields);
         if (row instanceof Expr.ColumnRef column) {
             String prefix = "(" + sql(column.qualifier(), column.name()) + ").";
             text.replaceStar(
@@ -113,6 +155,7 @@ public final class ExplicitViewText {
 
     void naturalJoin(FromItem.Join join, List<String> columns) {
         text.replaceNatural(join, columns);
+        meaning.naturalColumns.put(join, columns);
     }
 
     private static Optional<String> nameOf(NamedValue column, List<String> written, Scope scope) {

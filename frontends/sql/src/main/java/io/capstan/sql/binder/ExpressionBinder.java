@@ -94,7 +94,9 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     Expression bind(Expr expr) {
         state.descend(1);
         try {
-            return clause == Clause.WHERE ? bindNode(expr) : calls.asGroupKey(bindNode(expr));
+            Expression value = bindNode(expr);
+            state.viewText(scope).ifPresent(text -> text.meaning.noteValue(expr, value, scope));
+            return clause == Clause.WHERE ? value : calls.asGroupKey(value);
         } catch (SqlException e) {
             throw e.at(expr.position());
         } finally {

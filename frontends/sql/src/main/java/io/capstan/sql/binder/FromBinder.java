@@ -63,6 +63,12 @@ final class FromBinder {
     }
 
     BoundFrom bind(FromItem item, Place place) {
+        BoundFrom bound = bindItem(item, place);
+        state.viewText(outer).ifPresent(text -> text.meaning.noteItem(item, bound));
+        return bound;
+    }
+
+    private BoundFrom bindItem(FromItem item, Place place) {
         state.countTable();
         return switch (item) {
             case FromItem.Table table ->

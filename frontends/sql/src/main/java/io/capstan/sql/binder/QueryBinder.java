@@ -36,6 +36,8 @@ record QueryBinder(BindingState state, Scope scope) {
                             select.bindOver(new SetOperationBinder(state, operation).bind(inner));
                 };
         state.ascend(levels);
+        state.viewText(scope)
+                .ifPresent(text -> text.meaning.outputs.put(query.body(), bound.columns()));
         return bound;
     }
 

@@ -9,6 +9,7 @@ import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -104,16 +105,20 @@ record ScopeTable(
         for (NamedValue column : systemColumns.get())
             if (column.name().equals(reference.name()))
                 return Optional.of(column.at(reference.position()));
-        if (!reference.name().equals("tableoid")
-                || wholeRow != WholeRow.RECORD
-                || !(relation instanceof BaseTable table)) {
+        if (!reference.name().equals("tableoid") || relation == null || relation instanceof View) {
             return Optional.empty();
         }
-        return Optional.of(
-                new NamedValue(
-                        reference.name(),
-                        new Constant((long) table.oid(), SqlType.OID),
-                        reference.position()));
+        Expression oid = new Constant((long) relation.oid(), SqlType.OID);
+        if (wholeRow == WholeRow.RECORD_OR_NULL)
+            oid =
+                    new Conditional.Case(
+                            List.of(
+                                    new LogicalExpression.Is(
+                                            wholeRowAt(reference.position()), null, false)),
+                            List.of(new Constant(null, SqlType.OID)),
+                            oid,
+                            SqlType.OID);
+        return Optional.of(new NamedValue(reference.name(), oid, reference.position()));
     }
 
     Expression wholeRowAt(int position) {

@@ -105,6 +105,11 @@ public final class CopyReader {
     }
 
     private void checkCount(List<@Nullable Bytes> fields) {
+        // The empty line of a table without columns reads as one empty field.
+        if (columns.isEmpty()
+                && fields.size() == 1
+                && Objects.requireNonNullElse(fields.getFirst(), Bytes.EMPTY).equals(Bytes.EMPTY))
+            return;
         if (fields.size() > columns.size())
             throw malformed("extra data after last expected column");
         if (fields.size() < columns.size())

@@ -53,7 +53,8 @@ public final class DdlStatements {
     private static String apply(Ddl statement, SchemaEdit edit) {
         OptionalLong selectedRows = OptionalLong.empty();
         switch (statement) {
-            case Ddl.CreateTable create -> new TableCreation(edit).create(create);
+            case Ddl.CreateTable create ->
+                    new TableCreation(edit).create(new DumpedPolicies(edit).resolve(create));
             case Ddl.CreateTableAs create ->
                     selectedRows = new TableCreation(edit).createFromQuery(create);
             case Ddl.CreateIndex create -> new Indexes(edit).create(create);

@@ -28,6 +28,9 @@ record ObjectChanges(SchemaEdit edit) {
                 if (schemaOid != object.schemaOid())
                     replace(object, object.renamed(schemaOid, object.name()));
             }
+            case ObjectDdl.CreateExtension create -> new Extensions(edit).create(create);
+            case ObjectDdl.CommentOnObject comment
+                    when new Extensions(edit).hasNoEntry(comment.name()) -> {}
             case ObjectDdl.CommentOnObject comment ->
                     new Comments(edit)
                             .replace(lookup.require(comment.name()).oid(), 0, comment.text());

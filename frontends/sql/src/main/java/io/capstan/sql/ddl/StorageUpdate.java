@@ -134,7 +134,7 @@ final class StorageUpdate {
                     rules.complete(row);
                     return row;
                 };
-        fill(table, newRows, table.storageIds());
+        edit.change().moveRows(table, () -> fill(table, newRows, table.storageIds()));
     }
 
     private void validateForeignKeys(TableDefinition old, TableDefinition table) {

@@ -60,6 +60,7 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
                         .sorted(Comparator.comparingInt(TableAlteration::rank))
                         .toList()) {
             recursive.apply(action);
+            new DumpedPolicies(edit).applyIfKeyWasAdded(table.oid());
             new StorageUpdate(edit).run();
         }
     }

@@ -17,7 +17,7 @@ final class CreateGrammar {
     static Statement create(Tokens in) {
         in.expect("create");
         if (in.accept("extension")) {
-            return NoEffectGrammar.createExtension(in);
+            return SchemaObjectGrammar.extension(in);
         }
         boolean orReplace = in.acceptPhrase("or", "replace");
         Statement object = SchemaObjectGrammar.create(in, orReplace);

@@ -43,9 +43,7 @@ final class ObjectGrammar {
 
     static Statement comment(Tokens in) {
         in.expect("comment", "on");
-        if (in.accept("extension")) {
-            return NoEffectGrammar.commentOnExtension(in);
-        }
+
         Statement object = SchemaObjectGrammar.comment(in);
         if (object != null) return object;
         if (in.accept("constraint")) {

@@ -16,6 +16,18 @@ public final class QueryText {
     /// Replaces the characters from the entry's key up to `end`.
     private record Edit(int end, String replacement) {}
 
+    /// The keywords that a query can do without.
+    private static final List<String> SPELLING_ONLY =
+            List.of(
+                    """
+                    all and any array as asc asymmetric between bigint boolean both cast char character cross day \
+                    dec decimal distinct double escape exclude fetch first float for from hour ilike in inner int \
+                    integer is isnull last lateral like minute month national natural nchar next no not notnull \
+                    nulls numeric only operator others outer precision real row rows second similar smallint some \
+                    symmetric time timestamp to varchar varying with without year zone\
+                    """
+                            .split(" ", -1));
+
     private final String text;
     private final List<Token> tokens;
     private final Map<Integer, Integer> indexByPosition = new TreeMap<>();
@@ -42,6 +54,20 @@ public final class QueryText {
 
     public Query parse() {
         return Parser.parseQuery(text);
+    }
+
+    public String source() {
+        return text;
+    }
+
+    /// Whether another spelling of the query has all keywords that say something. A clause that its
+    /// printer has overlooked would show here.
+    public boolean keepsItsClausesIn(String printed) {
+        List<String> words = tokensOf(printed).stream().map(Token::value).toList();
+        return tokens.stream()
+                .filter(token -> token.keyword() != null)
+                .map(Token::value)
+                .allMatch(word -> words.contains(word) || SPELLING_ONLY.contains(word));
     }
 
     public String edited() {

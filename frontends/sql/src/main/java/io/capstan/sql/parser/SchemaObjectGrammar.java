@@ -35,6 +35,27 @@ final class SchemaObjectGrammar {
         };
     }
 
+    /// After `CREATE EXTENSION`.
+    static Statement extension(Tokens in) {
+        boolean ifNotExists = ObjectGrammar.ifNotExists(in);
+        String name = NameGrammar.name(in);
+        String schema = null;
+        String version = null;
+        in.accept("with");
+        while (!in.atStatementEnd()) {
+            switch (in.expectAny("schema", "version", "cascade")) {
+                case "schema" -> schema = NameGrammar.name(in);
+                case "version" ->
+                        version =
+                                in.at(Token.Kind.STRING)
+                                        ? LiteralGrammar.string(in)
+                                        : NameGrammar.name(in);
+                default -> {}
+            }
+        }
+        return new ObjectDdl.CreateExtension(name, ifNotExists, schema, version);
+    }
+
     /// The forms of ALTER that only one kind has, after the object's name.
     private static Statement alterKind(Tokens in, ObjectName name) {
         Statement statement =

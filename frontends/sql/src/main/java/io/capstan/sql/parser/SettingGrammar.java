@@ -58,7 +58,8 @@ final class SettingGrammar {
     static Statement specialForm(Tokens in, boolean local) {
         in.refuseAny("SET", "catalog", "xml");
         if (in.accept("transaction")) {
-            in.refuse("snapshot", "SET TRANSACTION SNAPSHOT");
+            if (in.accept("snapshot"))
+                return new TransactionControl.SetSnapshot(LiteralGrammar.string(in));
             return new TransactionControl.SetTransaction(TransactionGrammar.modes(in));
         }
         if (in.accept("session", "characteristics")) {

@@ -21,6 +21,7 @@ import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.TableStatistics;
+import io.capstan.sql.schema.PolicyConstraint;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -286,7 +287,11 @@ final class SessionContext implements WriteContext, PlanningContext {
     /// The catalog for system tables and their functions, which ask for it once per row.
     SqlCatalog shownCatalog() {
         CatalogNamespace current = namesForFunction();
-        if (shownCatalog == null) shownCatalog = current.catalogWithKeyValueTables();
+        if (shownCatalog == null)
+            shownCatalog =
+                    settings.isDumping()
+                            ? PolicyConstraint.inPlaceOfOptions(current.catalog())
+                            : current.catalogWithKeyValueTables();
         return shownCatalog;
     }
 

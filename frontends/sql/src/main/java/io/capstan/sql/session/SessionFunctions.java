@@ -30,6 +30,7 @@ final class SessionFunctions {
                 AdvisoryLockFunctions.register(registry.volatileResult());
                 ActivityFunctions.register(registry.volatileResult());
                 NotificationCommands.register(registry);
+                SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);
             });

@@ -19,6 +19,7 @@ import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -29,6 +30,7 @@ import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.type.Tids;
@@ -125,14 +127,20 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     }
 
     @Override
-    public String queryText(ViewDefinition view) {
+    public String queryText(ViewDefinition view, boolean pretty, int wrapColumn) {
         CatalogNamespace names = context.names();
-        return ExplicitViewText.of((View) names.relation(view), view.sql(), names);
+        return ExplicitViewText.printed(
+                (View) names.relation(view), view.sql(), names, pretty, wrapColumn);
     }
 
     @Override
     public Optional<BitSet> writableColumns(ViewDefinition view) {
         return UpdatableView.writableColumns(context.names().relation(view), context.names());
+    }
+
+    @Override
+    public List<ObjectUse> objectUses() {
+        return ObjectUses.withRelations(context.namesForFunction());
     }
 
     @Override

@@ -46,6 +46,8 @@ final class TransactionCommands {
                 setModes("transaction_", set.modes());
                 yield "SET";
             }
+            case TransactionControl.SetSnapshot(String identifier) ->
+                    SharedSnapshots.use(identifier, session.context());
             case TransactionControl.SetSessionCharacteristics set -> {
                 setModes("default_transaction_", set.modes());
                 yield "SET";

@@ -164,12 +164,18 @@ final class TransactionState {
                         mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
                                 ? null
                                 : settings.parsed().level());
+        noteDump(started);
         return started;
     }
 
     void startWith(SqlTransaction transaction) {
         settings.fixTransactionModes();
         started = transaction;
+        noteDump(transaction);
+    }
+
+    private void noteDump(SqlTransaction transaction) {
+        if (isInBlock() && settings.isReadOnly() && settings.isDumping()) transaction.beDump();
     }
 
     /// Rolls back the store's transaction; the session's transaction goes on.

@@ -47,6 +47,17 @@ public interface KvTransaction {
         throw new KvException(KvException.Kind.UNSUPPORTED, "this store cannot read the past");
     }
 
+    /// Names the snapshot of the last read for [#useSnapshot] in any session. No round trip.
+    default long exportSnapshot() {
+        throw new KvException(
+                KvException.Kind.UNSUPPORTED, "this transaction has no snapshot to export");
+    }
+
+    /// Like [#readBefore], for the result of [#exportSnapshot].
+    default void useSnapshot(long exported) {
+        throw new KvException(KvException.Kind.UNSUPPORTED, "this store cannot read the past");
+    }
+
     @Nullable Bytes get(String keyspace, Bytes key);
 
     /// The values of the keys, in the same order.

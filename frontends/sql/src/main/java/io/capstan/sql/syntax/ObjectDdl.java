@@ -37,4 +37,14 @@ public sealed interface ObjectDdl extends Ddl.Open {
             return "COMMENT";
         }
     }
+
+    /// CREATE EXTENSION.
+    record CreateExtension(
+            String name, boolean ifNotExists, @Nullable String schema, @Nullable String version)
+            implements ObjectDdl {
+        @Override
+        public String command() {
+            return "CREATE EXTENSION";
+        }
+    }
 }

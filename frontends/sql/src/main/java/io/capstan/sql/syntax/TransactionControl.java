@@ -26,6 +26,9 @@ public sealed interface TransactionControl extends Statement {
     /// SET TRANSACTION.
     record SetTransaction(Modes modes) implements TransactionControl {}
 
+    /// SET TRANSACTION SNAPSHOT.
+    record SetSnapshot(String identifier) implements TransactionControl {}
+
     /// SET SESSION CHARACTERISTICS AS TRANSACTION.
     record SetSessionCharacteristics(Modes modes) implements TransactionControl {}
 

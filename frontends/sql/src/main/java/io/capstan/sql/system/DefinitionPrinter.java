@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /// @param pretty whether to leave out the schemas and parentheses that are not needed
 record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
     String expression(String stored) {
-        return pretty ? StoredExpressions.withoutRedundantParentheses(stored) : stored;
+        String shown = new ShownNames(objects).in(stored);
+        return pretty ? StoredExpressions.withoutRedundantParentheses(shown) : shown;
     }
 
     String index(RelationInfo.Index index) {
@@ -90,9 +91,14 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
                 + (constraint.validated() ? "" : " NOT VALID");
     }
 
-    /// The query in its author's layout, where PostgreSQL would print its own.
     static String view(CatalogObjects objects, RelationInfo.View view) {
-        return " " + objects.session().queryText(view.definition()) + ";";
+        return new DefinitionPrinter(objects, false).view(view, 0);
+    }
+
+    String view(RelationInfo.View view, int wrapColumn) {
+        return new ShownNames(objects)
+                        .in(objects.session().queryText(view.definition(), pretty, wrapColumn))
+                + ";";
     }
 
     static String action(ForeignKey.Action action) {

@@ -4,27 +4,38 @@ import static io.capstan.sql.type.SqlType.CHAR;
 import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.OID;
 
-import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.InstalledExtension;
-import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.SchemaObjectKind;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/// `pg_depend`, by which `pg_dump` orders its output.
+/// `pg_depend`, by which `pg_dump` orders its output. Like PostgreSQL, it leaves out what depends
+/// on built-in objects.
 final class Dependencies {
+    private static final int PG_ATTRDEF = 2604;
+    private static final char NORMAL = 'n';
+    private static final char AUTOMATIC = 'a';
+    private static final char INTERNAL = 'i';
+
     private record Address(int systemTable, long oid, int column) {}
 
     private record Row(Address object, Address referenced, char type) {}
 
     private final CatalogObjects objects;
-    private final List<Row> rows = new ArrayList<>();
+    private final SqlCatalog catalog;
+    private final Map<Integer, Address> addresses = new LinkedHashMap<>();
+    private final Set<Row> rows = new LinkedHashSet<>();
 
     private Dependencies(CatalogObjects objects) {
         this.objects = objects;
+        this.catalog = objects.catalog();
     }
 
     static SystemTable<?> pgDepend() {
@@ -40,54 +51,161 @@ final class Dependencies {
                 .build();
     }
 
-    static Stream<AddedRows.Row> extensions(CatalogObjects objects) {
-        return objects.catalog().objects(InstalledExtension.class).stream()
-                .map(extension ->
-                        new AddedRows.Row()
-                                .with("oid", extension.oid())
-                                .with("extname", extension.name())
-                                .with("extowner", Oids.OWNER)
-                                .with("extnamespace", extension.schemaOid())
-                                .with("extrelocatable", true)
-                                .with("extversion", extension.version()));
+    private Stream<Row> all() {
+        noteAddresses();
+        catalog.relations()
+                .forEach(relation ->
+                        add(relation(relation.oid(), 0), relation.schemaOid(), 0, NORMAL));
+        objects.sequences().forEach(this::addOwner);
+        objects.tables().forEach(this::addTable);
+        objects.indexes().forEach(this::addIndex);
+        objects.constraints().forEach(this::addConstraint);
+        objects.views().forEach(this::addView);
+        catalog.objects().forEach(this::addObject);
+        objects.session().objectUses().forEach(this::addUse);
+        return rows.stream();
     }
 
-    private Stream<Row> all() {
-        objects.sequences().forEach(this::addOwner);
-        objects.catalog().objects().forEach(this::addObject);
-        return rows.stream().distinct();
+    private void noteAddresses() {
+        catalog.schemas().forEach(schema -> note(Oids.PG_NAMESPACE, schema.oid()));
+        catalog.relations().forEach(relation -> note(Oids.PG_CLASS, relation.oid()));
+        objects.indexes().forEach(index -> note(Oids.PG_CLASS, index.oid()));
+        objects.constraints().forEach(constraint -> note(Oids.PG_CONSTRAINT, constraint.oid()));
+        for (SchemaObject object : catalog.objects()) {
+            if (object.kind() == SchemaObjectKind.PROPERTY) continue;
+            note(object.kind().systemTableOid(), object.oid());
+            // Whatever needs a part, such as an array type, needs the whole.
+            object.partOids().forEach(part -> addresses.putIfAbsent(part, address(object)));
+        }
+    }
+
+    private void note(int systemTable, int oid) {
+        addresses.put(oid, new Address(systemTable, oid, 0));
     }
 
     private void addOwner(RelationInfo.Sequence sequence) {
         SequenceDefinition.Owner owner = sequence.definition().owner();
         if (owner != null)
             add(
-                    new Address(Oids.PG_CLASS, sequence.oid(), 0),
+                    relation(sequence.oid(), 0),
                     owner.tableOid(),
                     owner.column(),
-                    objects.servesIdentityColumn(sequence) ? 'i' : 'a');
+                    objects.servesIdentityColumn(sequence) ? INTERNAL : AUTOMATIC);
+    }
+
+    private void addTable(RelationInfo.Table table) {
+        for (int parent : table.definition().traits().parentOids())
+            add(
+                    relation(table.oid(), 0),
+                    parent,
+                    0,
+                    table.definition().isPartition() ? AUTOMATIC : NORMAL);
+        addDefaults(table);
+    }
+
+    private void addDefaults(RelationInfo table) {
+        PgAttributeRow.of(objects, table)
+                .forEach(column -> {
+                    String expression = column.expression();
+                    if (expression == null) return;
+                    Address address = defaultOf(table.oid(), column.number());
+                    add(
+                            address,
+                            table.oid(),
+                            column.number(),
+                            column.isGenerated() ? INTERNAL : AUTOMATIC);
+                    addNamedRelations(address, expression);
+                });
+    }
+
+    private void addIndex(RelationInfo.Index index) {
+        Address address = relation(index.oid(), 0);
+        if (index.definition().isConstraint())
+            add(address, index.definition().constraintOid(), 0, INTERNAL);
+        else
+            for (TableColumn column : index.table().definition().columns())
+                if (index.definition().uses(column.number()))
+                    add(address, index.table().oid(), column.number(), AUTOMATIC);
+        if (index.traits().parentOid() == 0) return;
+        add(address, index.traits().parentOid(), 0, 'P');
+        add(address, index.table().oid(), 0, 'S');
+    }
+
+    private void addConstraint(ConstraintInfo constraint) {
+        var address = new Address(Oids.PG_CONSTRAINT, constraint.oid(), 0);
+        int table = constraint.table().oid();
+        if (constraint.columns().isEmpty()) add(address, table, 0, AUTOMATIC);
+        constraint.columns().forEach(column -> add(address, table, column, AUTOMATIC));
+        add(address, PartitionTables.parentOf(objects, constraint), 0, 'P');
+        constraint
+                .foreignKey()
+                .ifPresent(key -> {
+                    key.parentColumns()
+                            .forEach(column -> add(address, key.parentOid(), column, NORMAL));
+                    add(address, key.parentIndexOid(), 0, NORMAL);
+                });
+    }
+
+    private void addView(RelationInfo.View view) {
+        add(ruleOf(view.oid()), view.oid(), 0, INTERNAL);
+        addDefaults(view);
+        addNamedRelations(ruleOf(view.oid()), view.definition().sql());
+    }
+
+    private void addNamedRelations(Address address, String expression) {
+        new ShownNames(objects)
+                .relationsIn(expression)
+                .forEach(named -> add(address, named.oid(), 0, NORMAL));
     }
 
     private void addObject(SchemaObject object) {
         if (object.kind() == SchemaObjectKind.PROPERTY) return;
-        var address = new Address(object.kind().systemTableOid(), object.oid(), 0);
-        add(address, object.schemaOid(), 0, 'n');
-        add(address, object.parentOid(), object.parentColumn(), 'a');
+        Address address = address(object);
+        add(address, object.schemaOid(), 0, NORMAL);
+        add(address, object.parentOid(), object.parentColumn(), AUTOMATIC);
         for (SchemaObject.Dependency each : object.dependencies())
             add(
                     address,
                     each.oid(),
                     each.column(),
-                    Character.toLowerCase(each.strength().name().charAt(0)));
+                    switch (each.strength()) {
+                        case NORMAL -> NORMAL;
+                        case AUTOMATIC -> AUTOMATIC;
+                        case INTERNAL -> INTERNAL;
+                    });
+    }
+
+    private void addUse(ObjectUse use) {
+        Address user =
+                switch (use.part()) {
+                    case COLUMN -> relation(use.relationOid(), use.id());
+                    case DEFAULT -> defaultOf(use.relationOid(), use.id());
+                    case CHECK -> new Address(Oids.PG_CONSTRAINT, use.id(), 0);
+                    case INDEX -> relation(use.id(), 0);
+                    case VIEW -> ruleOf(use.relationOid());
+                };
+        add(user, use.usedOid(), use.usedColumn(), NORMAL);
     }
 
     private void add(Address object, int oid, int column, char type) {
-        CatalogEntry entry = objects.catalog().entry(oid).orElse(null);
-        if (entry == null) return;
-        int systemTable =
-                entry instanceof SchemaObject other
-                        ? other.kind().systemTableOid()
-                        : entry instanceof SchemaDefinition ? Oids.PG_NAMESPACE : Oids.PG_CLASS;
-        rows.add(new Row(object, new Address(systemTable, oid, column), type));
+        Address whole = addresses.get(oid);
+        if (whole != null)
+            rows.add(new Row(object, new Address(whole.systemTable(), whole.oid(), column), type));
+    }
+
+    private static Address address(SchemaObject object) {
+        return new Address(object.kind().systemTableOid(), object.oid(), 0);
+    }
+
+    private static Address relation(int oid, int column) {
+        return new Address(Oids.PG_CLASS, oid, column);
+    }
+
+    private static Address defaultOf(int relationOid, int column) {
+        return new Address(PG_ATTRDEF, RelationTables.defaultOid(relationOid, column), 0);
+    }
+
+    private static Address ruleOf(int viewOid) {
+        return new Address(ViewRules.PG_REWRITE, ViewRules.oid(viewOid), 0);
     }
 }

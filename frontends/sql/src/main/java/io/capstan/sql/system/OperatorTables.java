@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 final class OperatorTables {
     private record CastInfo(SqlType source, SqlType target, CastContext context, Cast cast) {
         int oid() {
-            return source.oid() << Short.SIZE | target.oid();
+            // `pg_dump` takes a cast with the oid of a user's object for one that it must create.
+            List<SqlType> types = scalarTypes().toList();
+            return 1 + types.indexOf(source) * types.size() + types.indexOf(target);
         }
     }
 
@@ -36,10 +38,15 @@ final class OperatorTables {
                 .constant("oprnamespace", OID, Oids.PG_CATALOG)
                 .constant("oprowner", OID, Oids.OWNER)
                 .column("oprkind", CHAR, row -> isPrefix(row) ? 'l' : 'b')
+                .flags(false, "oprcanmerge", "oprcanhash")
                 .column("oprleft", OID, row -> isPrefix(row) ? 0 : row.parameterOids().getFirst())
                 .column("oprright", OID, row -> row.parameterOids().getLast())
                 .column("oprresult", OID, FunctionInfo::resultOid)
+                .constant("oprcom", OID, 0)
+                .constant("oprnegate", OID, 0)
                 .constant("oprcode", REGPROC, 0)
+                .constant("oprrest", REGPROC, 0)
+                .constant("oprjoin", REGPROC, 0)
                 .build();
     }
 

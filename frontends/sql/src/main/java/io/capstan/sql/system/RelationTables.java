@@ -84,9 +84,15 @@ final class RelationTables {
                                 !PartitionTables.isPartitioned(row)
                                         ? row.kind().code
                                         : row instanceof RelationInfo.Index ? 'I' : 'p')
-                .lookup("relnatts", INT2, (objects, row) -> PgAttributeRow.of(objects, row).count())
+                .lookup(
+                        "relnatts",
+                        INT2,
+                        (objects, row) ->
+                                row instanceof RelationInfo.Table table
+                                        ? table.definition().lastColumnNumber()
+                                        : PgAttributeRow.of(objects, row).count())
                 .column("relchecks", INT2, RelationTables::checkCount)
-                .flags(false, "relhasrules")
+                .column("relhasrules", BOOL, row -> row instanceof RelationInfo.View)
                 .lookup("relhastriggers", BOOL, RelationTables::hasTriggers)
                 .lookup(
                         "relhassubclass",
@@ -164,7 +170,7 @@ final class RelationTables {
                 .column("attcollation", OID, row -> TypeProperties.collation(row.type()))
                 .nulls(ACLITEM.array(), "attacl")
                 .lookup("attoptions", TEXT.array(), (objects, row) -> row.options(objects))
-                .nulls(TEXT.array(), "attfdwoptions")
+                .nulls(TEXT.array(), "attfdwoptions", "attmissingval")
                 .build();
     }
 
@@ -240,8 +246,8 @@ final class RelationTables {
     }
 
     private static Stream<PgAttributeRow> columnsWithDefault(CatalogObjects objects) {
-        return objects.tables()
-                .flatMap(table -> PgAttributeRow.of(objects, table))
+        return Stream.concat(objects.tables(), objects.views())
+                .flatMap(relation -> PgAttributeRow.of(objects, relation))
                 .filter(column -> column.expression() != null);
     }
 

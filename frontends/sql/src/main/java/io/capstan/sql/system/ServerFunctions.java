@@ -21,6 +21,14 @@ final class ServerFunctions {
                 "pg_get_keywords() (word text, catcode char, barelabel bool, catdesc text, baredesc"
                         + " text)",
                 a -> Keywords.all().stream().map(keyword -> keywordRow(a, keyword)).iterator());
+        registry.setReturning(
+                "pg_options_to_table(text[]) (option_name text, option_value text)",
+                a ->
+                        a.array(0).elements().stream()
+                                .map(option -> String.valueOf(option).split("=", 2))
+                                .<Object>map(parts ->
+                                        a.record(parts[0], parts.length > 1 ? parts[1] : null))
+                                .iterator());
         registry.scalar("pg_get_userbyid(oid) name", ServerFunctions::userName);
         registry.scalar(
                 "pg_encoding_to_char(int4) name",

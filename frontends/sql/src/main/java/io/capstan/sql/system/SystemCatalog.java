@@ -52,6 +52,8 @@ public final class SystemCatalog {
 
         // Others
         all.add(Dependencies.pgDepend());
+        all.add(ViewRules.pgRewrite());
+        all.addAll(ExtensionTables.all());
         all.addAll(SummaryViews.all());
         all.addAll(StandardRelationViews.all());
         all.addAll(StandardConstraintViews.all());
@@ -74,7 +76,8 @@ public final class SystemCatalog {
         // Tables
 
         // Others
-        all.add(new AddedRows("pg_extension", Dependencies::extensions));
+        all.add(new AddedRows("pg_attribute", HiddenColumns::all));
+        all.add(new AddedRows("pg_description", ExtensionTables::initialComments));
         return List.copyOf(all);
     }
 }

@@ -69,10 +69,17 @@ public final class SystemFunctions {
                                                 Updatability.ofColumn(
                                                         objects, found, (int) a.int8(1)))
                                         .isPresent()));
-        add("pg_get_viewdef(oid, bool?) text", (objects, a) -> viewDefinition(objects, a.int8(0)));
+        add(
+                "pg_get_viewdef(oid, bool?) text",
+                (objects, a) -> viewDefinition(printer(objects, a, 1), a.int8(0), 0));
+        add(
+                "pg_get_viewdef(oid, int4) text",
+                (objects, a) ->
+                        viewDefinition(new DefinitionPrinter(objects, true), a.int8(0), a.int4(1)));
         add(
                 "pg_get_viewdef(text, bool?) text",
-                (objects, a) -> viewDefinition(objects, relationOid(objects, a.text(0))));
+                (objects, a) ->
+                        viewDefinition(printer(objects, a, 1), relationOid(objects, a.text(0)), 0));
         add(
                 "pg_get_function_result(oid) text",
                 (objects, a) ->
@@ -102,6 +109,17 @@ public final class SystemFunctions {
         add(
                 "pg_get_triggerdef(oid, bool?) text",
                 (objects, a) -> DisabledTrigger.find(objects, a.int8(0)).map(DisabledTrigger::sql));
+        add(
+                "pg_get_ruledef(oid, bool?) text",
+                (objects, a) ->
+                        ViewRules.viewOf(objects, a.int8(0))
+                                .map(view ->
+                                        "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO "
+                                                + (a.has(1) && a.bool(1)
+                                                        ? objects.shortName(view)
+                                                        : view.qualifiedName())
+                                                + " DO INSTEAD "
+                                                + printer(objects, a, 1).view(view, 0)));
         registry.scalar("oidvectortypes(oidvector) text", SystemFunctions::typeNames);
     }
 
@@ -180,7 +198,6 @@ public final class SystemFunctions {
     private void addAbsentFeatures() {
         for (String call :
                 List.of(
-                        "pg_get_ruledef(oid, bool?)",
                         "pg_get_statisticsobjdef_columns(oid)",
                         "pg_get_function_sqlbody(oid)",
                         "shobj_description(oid, name)")) {
@@ -212,9 +229,10 @@ public final class SystemFunctions {
         return Optional.of(part == 0 ? printer.index(index) : printer.indexKey(index, part));
     }
 
-    private static Optional<String> viewDefinition(CatalogObjects objects, long oid) {
-        return objects.relation(oid).orElse(null) instanceof RelationInfo.View view
-                ? Optional.of(DefinitionPrinter.view(objects, view))
+    private static Optional<String> viewDefinition(
+            DefinitionPrinter printer, long oid, int wrapColumn) {
+        return printer.objects().relation(oid).orElse(null) instanceof RelationInfo.View view
+                ? Optional.of(printer.view(view, wrapColumn))
                 : Optional.empty();
     }
 

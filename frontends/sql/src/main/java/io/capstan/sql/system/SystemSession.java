@@ -8,6 +8,7 @@ import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -87,12 +88,17 @@ public interface SystemSession extends TypeContext {
     List<StoredSetting> storedSettingsAtHand();
 
     /// The query of a view, written so that it would mean the same if this session ran it.
-    String queryText(ViewDefinition view);
+    String queryText(ViewDefinition view, boolean pretty, int wrapColumn);
 
     /// The positions of the columns that a write to the view can assign; nothing if it is not
     /// updatable.
     default Optional<BitSet> writableColumns(ViewDefinition view) {
         return Optional.empty();
+    }
+
+    /// What the definitions of tables and views use.
+    default List<ObjectUse> objectUses() {
+        return List.of();
     }
 
     /// The open cursors that DECLARE has made.

@@ -19,6 +19,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -47,6 +48,54 @@ public final class ObjectUses {
         }
         if (anyObject) names.catalog().views().forEach(uses::addQuery);
         return List.copyOf(uses.found);
+    }
+
+    /// The same, and the columns, relations and primary keys that views need.
+    public static List<ObjectUse> withRelations(CatalogNamespace names) {
+        var uses = new ObjectUses(names);
+        names.catalog().views().forEach(uses::addRelations);
+        uses.found.addAll(in(names));
+        return List.copyOf(uses.found);
+    }
+
+    private void addRelations(ViewDefinition definition) {
+        if (!(names.relation(definition) instanceof View view)) return;
+        StatementBinder binder = StatementBinder.forDefinitions(names.forView(view));
+        var _ = binds(() -> binder.viewQuery(view));
+        for (ViewDefinition.Dependency read : definition.dependencies()) {
+            int before = found.size();
+            if (names.catalog().entry(read.oid()).orElse(null) instanceof TableDefinition table) {
+                for (TableColumn column : table.columns())
+                    if (binder.readsColumn(table.oid(), table.position(column.number())))
+                        found.add(
+                                new ObjectUse(
+                                        view.oid(),
+                                        ObjectUse.Part.VIEW,
+                                        view.oid(),
+                                        table.oid(),
+                                        column.number()));
+                table.primaryKey()
+                        .filter(key -> groupsBy(definition, table, key))
+                        .ifPresent(key ->
+                                add(
+                                        definition,
+                                        ObjectUse.Part.VIEW,
+                                        view.oid(),
+                                        List.of(key.constraintOid())));
+            }
+            if (found.size() == before)
+                add(definition, ObjectUse.Part.VIEW, view.oid(), List.of(read.oid()));
+        }
+    }
+
+    /// Whether the view shows columns that only this key makes unique within its groups.
+    private boolean groupsBy(
+            ViewDefinition definition, TableDefinition table, IndexDefinition key) {
+        if (!definition.sql().toLowerCase(Locale.ROOT).contains("group")) return false;
+        CatalogNamespace withoutKey = names.with(names.catalog().with(table.without(key.oid())));
+        return withoutKey.relation(definition) instanceof View view
+                && !binds(() ->
+                        StatementBinder.forDefinitions(withoutKey.forView(view)).viewQuery(view));
     }
 
     private void addExpressions(TableDefinition table) {
@@ -97,19 +146,25 @@ public final class ObjectUses {
 
     /// A definition that no longer binds must not keep others from being dropped.
     private static List<Integer> usedBy(StatementBinder binder, Supplier<Object> binding) {
+        var _ = binds(binding);
+        return binder.usedObjects();
+    }
+
+    private static boolean binds(Supplier<Object> binding) {
         try {
             var _ = binding.get();
+            return true;
         } catch (SqlException error) {
             if (error.state() == SqlState.QUERY_CANCELED) throw error;
+            return false;
         }
-        return binder.usedObjects();
     }
 
     private void add(
             RelationDefinition relation, ObjectUse.Part part, int id, List<Integer> usedOids) {
         for (int oid : usedOids) {
             if (oid >= SqlCatalog.FIRST_USER_OID)
-                found.add(new ObjectUse(relation.oid(), part, id, oid));
+                found.add(new ObjectUse(relation.oid(), part, id, oid, 0));
         }
     }
 }

@@ -26,7 +26,8 @@ final class ExplicitViewTextTest {
         database.execute("create view v as SELECT * FROM pets WHERE id > 0");
 
         assertThat(database.rows("select pg_get_viewdef('v')"))
-                .containsExactly(" SELECT pets.id, pets.name FROM pets WHERE pets.id > 0;");
+                .containsExactly(
+                        " SELECT pets.id,\n    pets.name\n   FROM pets\n  WHERE (pets.id > 0);");
     }
 
     @ParameterizedTest
@@ -57,7 +58,7 @@ final class ExplicitViewTextTest {
         database.execute("create view v as select 1 from pets; set search_path = ''");
 
         assertThat(database.rows("select pg_get_viewdef('public.v')"))
-                .containsExactly(" select 1 from public.pets;");
+                .containsExactly(" SELECT 1 AS \"?column?\"\n   FROM public.pets;");
     }
 
     @Test

@@ -56,6 +56,16 @@ final class MemoryTransaction implements KvTransaction {
     }
 
     @Override
+    public long exportSnapshot() {
+        return snapshot;
+    }
+
+    @Override
+    public void useSnapshot(long exported) {
+        snapshot = exported;
+    }
+
+    @Override
     public void beginStatement() {
         synchronized (database) {
             if (isolation == Isolation.READ_COMMITTED) snapshot = database.time;

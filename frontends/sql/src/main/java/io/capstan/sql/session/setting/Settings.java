@@ -102,6 +102,13 @@ public final class Settings {
                                 current.effective().get(name.toLowerCase(Locale.ROOT))));
     }
 
+    /// Whether the client is `pg_dump`. Its name can be overridden, so its settings count too.
+    public boolean isDumping() {
+        return get(Setting.APPLICATION_NAME).equals("pg_dump")
+                || (get(Setting.SEARCH_PATH).isEmpty()
+                        && current.effective().containsKey("synchronize_seqscans"));
+    }
+
     public boolean isReadOnly() {
         return get(Setting.TRANSACTION_READ_ONLY).equals("on");
     }

@@ -28,6 +28,16 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     }
 
     @Override
+    public long exportSnapshot() {
+        return store.exportSnapshot();
+    }
+
+    @Override
+    public void useSnapshot(long exported) {
+        store.useSnapshot(exported);
+    }
+
+    @Override
     public void beginStatement() {
         store.beginStatement();
     }

@@ -41,6 +41,8 @@ public final class SchemaChange {
     /// Storage that is newer than every savepoint, and has no writes in the transaction's buffer.
     private final Set<Integer> loadable = new TreeSet<>();
 
+    private int unpublishedId = -1;
+
     SchemaChange(
             Database database,
             KvTransaction transaction,
@@ -143,6 +145,21 @@ public final class SchemaChange {
         if (storageIds.isEmpty() || !loadable.containsAll(storageIds)) return Optional.empty();
         recordAsGarbage(storageIds);
         return Optional.of(new BulkLoad(database, keyspace.name(), heartbeat, highestLoadedKeys));
+    }
+
+    /// Whether the table's rows are being copied to new storage without transactions.
+    boolean movesRowsOf(TableDefinition table) {
+        return table.storage().id() == unpublishedId;
+    }
+
+    /// Runs the copy of a table's rows to its new storage, which may have no transactions.
+    public void moveRows(TableDefinition table, Runnable copy) {
+        if (!table.storage().keyspace().transactional()) unpublishedId = table.storage().id();
+        try {
+            copy.run();
+        } finally {
+            unpublishedId = -1;
+        }
     }
 
     void forbidLoading(List<Integer> storageIds) {

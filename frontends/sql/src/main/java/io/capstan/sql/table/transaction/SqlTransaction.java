@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -68,6 +69,7 @@ public final class SqlTransaction {
     private boolean optimistic;
     private boolean hasSkippedLock;
     private boolean readsThePast;
+    private boolean isDump;
 
     public SqlTransaction(
             Database database,
@@ -87,9 +89,30 @@ public final class SqlTransaction {
 
     /// A read-only transaction that sees the catalog and the rows of an earlier time.
     public static SqlTransaction asOf(Database database, TableLocks tableLocks, long unixMillis) {
+        return reading(database, tableLocks, store -> store.readBefore(unixMillis));
+    }
+
+    /// The same for a snapshot that a transaction of any session has [exported][#exportSnapshot].
+    public static SqlTransaction withSnapshot(
+            Database database, TableLocks tableLocks, long exported) {
+        return reading(database, tableLocks, store -> store.useSnapshot(exported));
+    }
+
+    public long exportSnapshot() {
+        var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+        return store.exportSnapshot();
+    }
+
+    /// Lets a dump, which always runs in a block, read tables without transactions as they are now.
+    public void beDump() {
+        isDump = true;
+    }
+
+    private static SqlTransaction reading(
+            Database database, TableLocks tableLocks, Consumer<KvTransaction> choice) {
         var past = new SqlTransaction(database, tableLocks, Isolation.SNAPSHOT, true, null);
         try {
-            past.store.readBefore(unixMillis);
+            choice.accept(past.store);
             past.committed = database.readCatalog(past.store);
             past.readsThePast = true;
             return past;
@@ -220,9 +243,9 @@ public final class SqlTransaction {
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
         if (keyspace.transactional()) return new TransactionalRows(this, table);
-        if (readsThePast)
+        if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
-        if (inBlock) throw QuorumRows.refusalInBlock(table);
+        if (inBlock && !isDump) throw QuorumRows.refusalInBlock(table);
         verifyCatalogAtAnyReplica();
         return quorumRows.computeIfAbsent(
                 keyspace, _ -> new QuorumRows(database.store(), keyspace, level));
@@ -231,6 +254,10 @@ public final class SqlTransaction {
     /// Where to write to this storage of the table within the transaction.
     public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds) {
         if (schemaChange != null) schemaChange.forbidLoading(storageIds);
+        if (schemaChange != null && schemaChange.movesRowsOf(table)) {
+            schemaChange.recordAsGarbage(storageIds);
+            return new UnpublishedRows(database.store(), table.storage().keyspace().name());
+        }
         return rows(table);
     }
 

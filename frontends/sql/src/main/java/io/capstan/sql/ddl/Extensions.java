@@ -1,0 +1,63 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.Extension;
+import io.capstan.sql.schema.InstalledExtension;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.ObjectName;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SchemaObjectKind;
+
+/// CREATE EXTENSION. It installs nothing, but records the [Extension] for dumps and tools.
+record Extensions(SchemaEdit edit) {
+    void create(ObjectDdl.CreateExtension create) {
+        Extension extension =
+                Extension.named(create.name())
+                        .orElseThrow(() ->
+                                SqlException.unsupported("extension \"" + create.name() + "\"")
+                                        .withHint(
+                                                "The view pg_available_extensions lists those that are built in."));
+        if (extension == Extension.PLPGSQL
+                || edit.catalog().objects(InstalledExtension.class).stream()
+                        .anyMatch(installed -> installed.name().equals(create.name()))) {
+            edit.failUnless(
+                    create.ifNotExists(),
+                    SqlErrors.of(
+                            SqlState.DUPLICATE_OBJECT,
+                            "extension \"%s\" already exists",
+                            create.name()));
+            return;
+        }
+        if (create.version() != null && !create.version().equals(extension.version()))
+            throw SqlErrors.of(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "extension \"%s\" has no installation script nor update path for version \"%s\"",
+                    create.name(),
+                    create.version());
+        // Dumps of PostgreSQL name the system schema for extensions that a superuser has put there.
+        String schema =
+                "pg_catalog".equals(create.schema())
+                        ? SchemaDefinition.PUBLIC.name()
+                        : create.schema();
+        int schemaOid =
+                edit.schemaFor(
+                        new QualifiedName(null, schema, create.name(), SqlException.NO_POSITION));
+        if (!edit.allowsNewFormats()) return;
+        var installed =
+                new InstalledExtension(edit.newId(), schemaOid, create.name(), extension.version());
+        edit.put(installed);
+        new Comments(edit).replace(installed.oid(), 0, extension.comment());
+    }
+
+    /// Whether it names an extension that exists without being recorded.
+    boolean hasNoEntry(ObjectName name) {
+        return name.kind() == SchemaObjectKind.EXTENSION
+                && Extension.named(name.name().name())
+                        .filter(extension ->
+                                extension == Extension.PLPGSQL || !edit.allowsNewFormats())
+                        .isPresent();
+    }
+}

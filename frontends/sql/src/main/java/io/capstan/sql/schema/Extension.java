@@ -1,0 +1,55 @@
+package io.capstan.sql.schema;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The extensions that CREATE EXTENSION accepts, because what they offer is built in.
+public enum Extension {
+    CITEXT("citext", "1.6", "data type for case-insensitive character strings", "citext"),
+    PG_STAT_STATEMENTS(
+            "pg_stat_statements",
+            "1.10",
+            "track planning and execution statistics of all SQL statements executed",
+            "pg_stat_statements pg_stat_statements_reset"),
+    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", "digest hmac gen_random_bytes"),
+    PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", ""),
+    UUID_OSSP(
+            "uuid-ossp",
+            "1.1",
+            "generate universally unique identifiers (UUIDs)",
+            "uuid_generate_v1 uuid_generate_v1mc uuid_generate_v3 uuid_generate_v4 uuid_generate_v5 uuid_nil uuid_ns_dns uuid_ns_url uuid_ns_oid uuid_ns_x500");
+
+    private final String sqlName;
+    private final String version;
+    private final String comment;
+    private final String members;
+
+    Extension(String sqlName, String version, String comment, String members) {
+        this.sqlName = sqlName;
+        this.version = version;
+        this.comment = comment;
+        this.members = members;
+    }
+
+    public static Optional<Extension> named(String name) {
+        return Stream.of(values()).filter(extension -> extension.sqlName.equals(name)).findFirst();
+    }
+
+    public String sqlName() {
+        return sqlName;
+    }
+
+    public String version() {
+        return version;
+    }
+
+    public String comment() {
+        return comment;
+    }
+
+    /// Whether PostgreSQL has a type, function or view of this name only with the extension.
+    public boolean offers(String member) {
+        return List.of(members.split(" ", -1)).contains(member);
+    }
+}

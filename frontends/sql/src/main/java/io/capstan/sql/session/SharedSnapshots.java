@@ -1,0 +1,71 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// `pg_export_snapshot()` and SET TRANSACTION SNAPSHOT, by which the workers of a parallel dump
+/// read the same state.
+///
+/// The identifier is the snapshot's time, so it works through every node and needs no record. It
+/// can be used for as long as the database keeps the versions of that time.
+final class SharedSnapshots {
+    private static final Pattern IDENTIFIER = Pattern.compile("([0-7][0-9A-F]{7})-([0-9A-F]{8})-1");
+
+    private SharedSnapshots() {}
+
+    static void register(FunctionRegistry registry) {
+        registry.scalar(
+                "pg_export_snapshot() text", call -> export(SessionFunctions.context(call)));
+    }
+
+    private static String export(SessionContext context) {
+        context.deadline().requireThread();
+        String digits =
+                HexFormat.of().withUpperCase().toHexDigits(context.transaction().exportSnapshot());
+        return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
+    }
+
+    /// Returns the command tag.
+    static String use(String identifier, SessionContext context) {
+        TransactionCommands.warnOutsideBlock(context, "SET TRANSACTION");
+        TransactionState state = context.state();
+        if (state.started() != null)
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    "SET TRANSACTION SNAPSHOT must be called before any query");
+        if (context.settings().isolation() == Isolation.READ_COMMITTED)
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
+        Matcher parts = IDENTIFIER.matcher(identifier);
+        if (!parts.matches()) throw invalid(identifier);
+        context.deadline().requireThread();
+        context.settings().set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
+        try {
+            long exported = Long.parseLong(parts.group(1) + parts.group(2), 16);
+            state.startWith(
+                    SqlTransaction.withSnapshot(context.database(), state.tableLocks(), exported));
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.SNAPSHOT_TOO_OLD) throw failure;
+            throw invalid(identifier)
+                    .withDetail("The database no longer keeps the versions of its time.");
+        }
+        return "SET";
+    }
+
+    private static SqlException invalid(String identifier) {
+        return SqlErrors.of(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "invalid snapshot identifier: \"%s\"",
+                identifier);
+    }
+}

@@ -1,0 +1,88 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.StoredNames;
+import io.capstan.sql.schema.InstalledExtension;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SchemaObjectKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the names in a stored expression as the session would have to: with their schema exactly
+/// if the search path does not find them. A stored name without a schema is built in or in
+/// `public`.
+record ShownNames(CatalogObjects objects) {
+    String in(String stored) {
+        return StoredNames.replace(stored, this::name);
+    }
+
+    /// The relations that the expression names in constants, as in `nextval('ids'::regclass)`.
+    List<RelationInfo> relationsIn(String stored) {
+        List<RelationInfo> found = new ArrayList<>();
+        var _ =
+                StoredNames.replace(
+                        stored,
+                        (use, name) -> {
+                            if (use == StoredNames.Use.RELATION)
+                                relation(name).ifPresent(found::add);
+                            return Optional.empty();
+                        });
+        return found;
+    }
+
+    private Optional<String> name(StoredNames.Use use, QualifiedName name) {
+        return switch (use) {
+            case RELATION -> relation(name).map(objects::shortName);
+            case TYPE ->
+                    object(SchemaObjectKind.TYPE, name)
+                            .or(() ->
+                                    name.schema() == null
+                                            ? Optional.empty()
+                                            : relation(name).map(objects::shortName));
+            case FUNCTION -> object(SchemaObjectKind.FUNCTION, name);
+            case COLLATION -> object(SchemaObjectKind.COLLATION, name);
+            case TEXT_SEARCH_CONFIGURATION ->
+                    object(SchemaObjectKind.TEXT_SEARCH_CONFIGURATION, name);
+        };
+    }
+
+    private Optional<RelationInfo> relation(QualifiedName name) {
+        return name.schema() != null
+                ? objects.relation(name)
+                : objects.relation(name.inSchema(SchemaDefinition.PUBLIC.name()))
+                        .or(() -> objects.relation(name));
+    }
+
+    private Optional<String> object(SchemaObjectKind kind, QualifiedName name) {
+        String schema = name.schema() != null ? name.schema() : extensionSchema(name.name());
+        if (schema == null) return Optional.empty();
+        if (name.schema() != null && !has(schema, kind, name.name())) return Optional.empty();
+        boolean visible =
+                objects.session().searchPath().stream()
+                        .filter(candidate ->
+                                candidate.equals(schema) || has(candidate, kind, name.name()))
+                        .findFirst()
+                        .filter(schema::equals)
+                        .isPresent();
+        return Optional.of(
+                (visible ? "" : Identifiers.quote(schema) + ".") + Identifiers.quote(name.name()));
+    }
+
+    /// What an extension offers is built in here, but PostgreSQL has it in the extension's schema.
+    private @Nullable String extensionSchema(String member) {
+        return InstalledExtension.offering(member, objects.catalog())
+                .map(extension -> objects.catalog().schema(extension.schemaOid()).name())
+                .orElse(null);
+    }
+
+    private boolean has(String schema, SchemaObjectKind kind, String name) {
+        return objects.catalog().schema(schema).stream()
+                .flatMap(found ->
+                        objects.catalog().named(SchemaObject.class, found.oid(), name).stream())
+                .anyMatch(object -> object.kind().systemTableOid() == kind.systemTableOid());
+    }
+}
