@@ -3,6 +3,7 @@ package io.capstan.sql.binder;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.TypeName;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ final class ColumnNames {
 
     private static String fallback(Expr expr) {
         return switch (expr) {
+            case Expr.Cast(Expr.StringLiteral bits, TypeName type, int _)
+                    when type.name().name().equals("bit") && type.position() == bits.position() ->
+                    UNNAMED;
             case Expr.Cast cast -> cast.type().name().name();
             case Expr.Case _ -> "case";
             case Expr.Collate _, Expr.Subscript _, Expr.Slice _ ->

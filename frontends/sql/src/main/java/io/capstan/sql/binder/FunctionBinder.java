@@ -40,11 +40,10 @@ record FunctionBinder(ExpressionBinder binder) {
     Expression sessionValue(Expr.SessionValue value) {
         String name =
                 switch (value.kind()) {
-                    case CURRENT_TIME ->
-                            throw SqlException.unsupported("CURRENT_TIME (time with time zone)");
                     case CURRENT_ROLE, USER -> "current_user";
                     case CURRENT_CATALOG -> "current_database";
                     case CURRENT_DATE,
+                            CURRENT_TIME,
                             CURRENT_TIMESTAMP,
                             LOCALTIME,
                             LOCALTIMESTAMP,

@@ -42,6 +42,7 @@ final class NamedArguments {
     }
 
     private static List<String> parametersOf(String function) {
+        if (function.startsWith("jsonb_path_")) return List.of("target", "path", "vars", "silent");
         return switch (function) {
             case "make_interval" ->
                     List.of("years", "months", "weeks", "days", "hours", "mins", "secs");
@@ -55,8 +56,9 @@ final class NamedArguments {
         };
     }
 
-    /// No other function has an optional parameter before its last one.
+    /// Only these functions have an optional parameter before their last one.
     private static Expr omitted(Expr.FunctionCall call, List<String> names) {
+        if (names.contains("vars")) return new Expr.StringLiteral("{}", call.position());
         if (!call.name().name().equals("make_interval")) {
             throw mismatch(call, names);
         }

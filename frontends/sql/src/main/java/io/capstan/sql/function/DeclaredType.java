@@ -18,6 +18,8 @@ public sealed interface DeclaredType {
         ANYELEMENT,
         ANYNONARRAY,
         ANYARRAY,
+        ANYRANGE,
+        ANYMULTIRANGE,
         ANYCOMPATIBLE,
         ANYCOMPATIBLEARRAY;
 

@@ -5,15 +5,20 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.CommonType;
+import io.capstan.sql.type.RangeTypes;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Matches the argument types of a call to one signature, and finds what its polymorphic types
 /// stand for.
 final class TypeBinding {
     private final List<SqlType> identical = new ArrayList<>();
     private final List<SqlType> compatible = new ArrayList<>();
+
+    /// The range type of `anyrange` and `anymultirange`.
+    private @Nullable SqlType range;
 
     private TypeBinding() {}
 
@@ -50,6 +55,10 @@ final class TypeBinding {
     private boolean bind(DeclaredType parameter, SqlType argument) {
         return switch (parameter) {
             case DeclaredType.Concrete(SqlType type) -> Casts.isImplicit(argument, type);
+            case DeclaredType.Polymorphic.ANYRANGE ->
+                    RangeTypes.isRange(argument) && bindRange(argument);
+            case DeclaredType.Polymorphic.ANYMULTIRANGE ->
+                    RangeTypes.isMultirange(argument) && bindRange(argument);
             case DeclaredType.Polymorphic polymorphic -> bindPolymorphic(polymorphic, argument);
         };
     }
@@ -64,6 +73,22 @@ final class TypeBinding {
         return parameter.allowsCasts() || element.is(identical.getFirst());
     }
 
+    private boolean bindRange(SqlType argument) {
+        if (range == null) range = RangeTypes.rangeOf(argument);
+        return range.is(RangeTypes.rangeOf(argument))
+                && bindPolymorphic(
+                        DeclaredType.Polymorphic.ANYELEMENT, RangeTypes.elementOf(argument));
+    }
+
+    private SqlType range() {
+        if (range != null) return range;
+        throw new SqlException(
+                SqlState.DATATYPE_MISMATCH,
+                "could not determine polymorphic type "
+                        + (identical.isEmpty() ? "" : "anyrange ")
+                        + "because input has type unknown");
+    }
+
     private SqlType result(List<Signature.Part> columns) {
         if (columns.size() == 1) return concrete(columns.getFirst().type());
         return SqlType.record(
@@ -75,6 +100,8 @@ final class TypeBinding {
     private SqlType concrete(DeclaredType declared) {
         return switch (declared) {
             case DeclaredType.Concrete(SqlType type) -> type;
+            case DeclaredType.Polymorphic.ANYRANGE -> range();
+            case DeclaredType.Polymorphic.ANYMULTIRANGE -> RangeTypes.multirangeOf(range());
             case DeclaredType.Polymorphic type ->
                     type.isArray() ? arrayOf(element(type)) : element(type);
         };

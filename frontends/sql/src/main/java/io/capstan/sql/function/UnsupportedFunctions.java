@@ -10,13 +10,13 @@ final class UnsupportedFunctions {
             Pattern.compile(
                     String.join(
                             "|",
-                            "@@|@\\?|\\w*to_ts(vector|query)|ts_\\w+|setweight",
-                            "jsonb_path_\\w+|jsonb?_(populate|to)_record(set)?|jsonb?_object|jsonb_set_lax",
-                            "(int4|int8|num|ts|tstz|date)(multi)?range|range_\\w+|enum_\\w+|xml\\w+|xpath\\w*",
+                            "\\w*to_ts(vector|query)|ts_\\w+|setweight",
+                            "jsonb?_(populate|to)_record(set)?|jsonb?_object|jsonb_set_lax",
+                            "enum_\\w+|xml\\w+|xpath\\w*",
                             "lo_\\w+",
                             "json_strip_nulls|regexp_instr|to_number",
-                            "current_time|timeofday|setseed|normalize|is_normalized|unistr|to_ascii|convert",
-                            "parse_ident|a?(sin|cos|tan|cot)d|atan2d|a(sin|cos|tan)h|[gs]et_bit|bit_count"));
+                            "timeofday|setseed|normalize|is_normalized|unistr|to_ascii|convert",
+                            "parse_ident|a?(sin|cos|tan|cot)d|atan2d|a(sin|cos|tan)h"));
 
     /// Missing overloads of names that exist, as an error message spells the call.
     private static final Pattern CALLS =

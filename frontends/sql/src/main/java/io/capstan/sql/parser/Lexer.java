@@ -81,7 +81,10 @@ final class Lexer {
             return switch (first) {
                 case 'e', 'E' -> token(Kind.STRING, QuotedText.escapeString(source, start));
                 case 'n', 'N' -> word("nchar");
-                default -> token(Kind.BIT_STRING, QuotedText.string(source, start));
+                default ->
+                        token(
+                                Kind.BIT_STRING,
+                                Character.toLowerCase(first) + QuotedText.string(source, start));
             };
         }
         if ((first == 'u' || first == 'U')

@@ -21,7 +21,7 @@ final class OperandGrammar {
                             ? named(in)
                             : in.nesting().below(NestingLimit.CALL_LEVELS, () -> afterKeyword(in));
             case SYMBOL -> parenthesized(in);
-            case BIT_STRING -> throw in.unsupported("type bit");
+            case BIT_STRING -> TypeGrammar.bitLiteral(in);
             case OPERATOR, INVALID, END -> throw in.syntaxError();
         };
     }

@@ -51,6 +51,15 @@ final class TypeGrammar {
         return literal(in, scalarType(in, List.of()));
     }
 
+    /// `B'101'` is `'b101'::"bit"`, with the type and the text at the same position.
+    static Expr bitLiteral(Tokens in) {
+        Token token = in.next();
+        return new Expr.Cast(
+                new Expr.StringLiteral(token.value(), token.position()),
+                builtIn("bit", List.of(), token.position()),
+                token.position());
+    }
+
     /// The string after a type's name.
     static Expr literal(Tokens in, TypeName type) {
         Expr text = LiteralGrammar.stringLiteral(in);
@@ -81,7 +90,17 @@ final class TypeGrammar {
                     NameGrammar.fromParts(parts, position),
                     in.optionalList(ExpressionGrammar::expression));
         }
-        in.refuse("bit", "type bit");
+        if (in.accept("bit")) {
+            boolean varying = in.accept("varying");
+            return in.at("(")
+                    ? withModifiers(
+                            QualifiedName.builtIn(varying ? "varbit" : "bit", position),
+                            in.optionalList(ExpressionGrammar::expression))
+                    : builtIn(
+                            varying ? "varbit" : "bit",
+                            varying ? List.of() : defaultLength,
+                            position);
+        }
         String word =
                 in.accept("national")
                         ? in.expectAny("char", "character")

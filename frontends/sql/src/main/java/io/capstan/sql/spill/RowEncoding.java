@@ -8,6 +8,8 @@ import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeCodec;
+import io.capstan.sql.type.TypeHandlers;
 import io.capstan.sql.type.json.Json;
 import io.capstan.sql.type.json.JsonParser;
 import io.capstan.sql.type.json.JsonText;
@@ -39,7 +41,8 @@ public final class RowEncoding {
         JSON,
         ARRAY,
         RECORD,
-        MARKER
+        MARKER,
+        HANDLED
     }
 
     private static final Kind[] KINDS = Kind.values();
@@ -88,8 +91,15 @@ public final class RowEncoding {
                 row.values().forEach(field -> write(out, field));
             }
             case RowMarkers marker -> begin(out, Kind.MARKER).text(marker.name());
-            default -> throw Invariant.violation("a row holds a %s", value.getClass());
+            default -> writeHandled(out, value);
         }
+    }
+
+    private static void writeHandled(WireWriter out, Object value) {
+        SqlType type = TypeHandlers.typeOf(value);
+        if (type == null) throw Invariant.violation("a row holds a %s", value.getClass());
+        TypeCodec.INSTANCE.write(type, begin(out, Kind.HANDLED));
+        out.bytes(TypeHandlers.store(type, value));
     }
 
     @SuppressWarnings("EnumOrdinal") // New kinds come last.
@@ -126,6 +136,7 @@ public final class RowEncoding {
                 yield new RecordValue(fields, readAll(in, fields.size()));
             }
             case MARKER -> RowMarkers.valueOf(in.text());
+            case HANDLED -> TypeHandlers.load(TypeCodec.INSTANCE.read(in), in.bytes());
         };
     }
 

@@ -175,6 +175,8 @@ record FunctionInfo(
                         case ANYARRAY -> 2277;
                         case ANYELEMENT -> 2283;
                         case ANYNONARRAY -> 2776;
+                        case ANYRANGE -> 3831;
+                        case ANYMULTIRANGE -> 4537;
                         case ANYCOMPATIBLE -> 5077;
                         case ANYCOMPATIBLEARRAY -> 5078;
                     };

@@ -28,6 +28,7 @@ public final class SystemCatalog {
         List<SystemTable<?>> all = new ArrayList<>(RelationTables.all());
         // Types and collations
         all.addAll(TypeTables.all());
+        all.add(RangeTables.pgRange());
 
         // Routines
         all.addAll(OperatorTables.all());

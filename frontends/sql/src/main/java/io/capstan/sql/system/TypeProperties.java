@@ -21,6 +21,9 @@ final class TypeProperties {
     }
 
     static char alignment(SqlType type) {
+        if (type.kind().hasHandler()) {
+            return type.kind().handler().alignment();
+        }
         return switch (type.kind()) {
             case INT8, FLOAT8, TIME, TIMESTAMP, TIMESTAMPTZ, INTERVAL, RECORD -> 'd';
             case BOOL, CHAR, NAME, UUID, UNKNOWN -> type.isArray() ? 'i' : 'c';
@@ -30,7 +33,7 @@ final class TypeProperties {
     }
 
     static char storage(SqlType type) {
-        if (type.is(SqlType.NUMERIC)) {
+        if (type.is(SqlType.NUMERIC) || type.category() == 'I') {
             return 'm';
         }
         return type.isArray() || (type.length() == -1 && !type.hasElements()) ? 'x' : 'p';
@@ -54,6 +57,9 @@ final class TypeProperties {
         if (type.isArray()) {
             return "array_" + direction;
         }
+        if (type.kind().hasHandler()) {
+            return type.kind().handler().codecPrefix(type) + direction;
+        }
         return switch (type.kind()) {
             case NUMERIC,
                     DATE,
@@ -74,6 +80,9 @@ final class TypeProperties {
     }
 
     static @Nullable Integer maxCharacters(SqlType type) {
+        if (type.category() == 'V' && type.typmod() >= 0) {
+            return type.typmod();
+        }
         return type.isText() && type.typmod() >= 0 ? type.typmod() - TYPMOD_OFFSET : null;
     }
 
@@ -120,7 +129,7 @@ final class TypeProperties {
         }
         return switch (type.kind()) {
             case DATE -> 0;
-            case TIME, TIMESTAMP, TIMESTAMPTZ, INTERVAL ->
+            case TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ, INTERVAL ->
                     Math.min(type.typmod() & 0xffff, MAX_FRACTION_DIGITS);
             default -> null;
         };

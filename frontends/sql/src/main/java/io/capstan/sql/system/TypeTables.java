@@ -51,7 +51,7 @@ final class TypeTables {
                 .constant("typowner", OID, Oids.OWNER)
                 .column("typlen", INT2, SqlType::length)
                 .column("typbyval", BOOL, TypeProperties::passedByValue)
-                .column("typtype", CHAR, type -> type.isStorable() ? 'b' : 'p')
+                .column("typtype", CHAR, RangeTables::typeCode)
                 .column("typcategory", CHAR, SqlType::category)
                 .column("typispreferred", BOOL, SqlType::isPreferred)
                 .flags(true, "typisdefined")

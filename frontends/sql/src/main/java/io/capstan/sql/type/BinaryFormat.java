@@ -77,6 +77,7 @@ public final class BinaryFormat {
             case INT2VECTOR, OIDVECTOR ->
                     writeArray(out, type.element(), (ArrayValue) value, context);
             case RECORD -> writeRecord(out, (RecordValue) value, context);
+            default -> TypeHandlers.send(out, type, value, context);
         };
     }
 
@@ -115,6 +116,7 @@ public final class BinaryFormat {
             case UUID -> new UUID(in.i64(), in.i64());
             case INT2VECTOR, OIDVECTOR -> readArray(in, type.element(), context);
             case RECORD -> throw TextFormat.recordInput();
+            default -> type.kind().handler().receive(in, type, context);
         };
     }
 

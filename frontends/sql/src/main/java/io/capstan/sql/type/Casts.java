@@ -41,9 +41,12 @@ public final class Casts {
             Conversion element = conversion(from.element(), to.element());
             return element == null ? null : element.forElements();
         }
+        Conversion own = TypeHandlers.conversion(from, to);
+        if (own != null) return own;
         if (from.isText()) return fromText(from, to);
         if (to.isText()) return toText(from, to);
-        if (from.isArray() || to.isArray()) return null;
+        if (from.isArray() || to.isArray() || from.kind().hasHandler() || to.kind().hasHandler())
+            return null;
         if (from.category() == 'N' && to.category() == 'N')
             return NumberCasts.find(from.kind(), to.kind());
         if (from.is(SqlType.INT4) && to.is(SqlType.CHAR))
@@ -120,6 +123,7 @@ public final class Casts {
     }
 
     private static boolean hasImmutableText(SqlType type) {
+        if (type.kind().hasHandler()) return type.kind().handler().hasImmutableText(type);
         return type.kind().category != 'D'
                 && type.kind() != TypeKind.RECORD
                 && !type.kind().isObjectReference();

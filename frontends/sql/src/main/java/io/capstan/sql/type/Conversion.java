@@ -4,7 +4,7 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /// The part of a [Cast] that ignores modifiers, and the first context that allows it.
-record Conversion(
+public record Conversion(
         CastContext context,
         boolean keepsValue,
         boolean isImmutable,

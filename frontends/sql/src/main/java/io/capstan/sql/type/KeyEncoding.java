@@ -93,6 +93,7 @@ public final class KeyEncoding {
                     value instanceof JsonArray array && array.items().isEmpty()
                             ? out.u8(JSON_EMPTY_DOCUMENT)
                             : json(out, (Json) value);
+            case HANDLED -> TypeHandlers.writeKey(out, type, value);
             case ARRAY -> array(out, type.element(), (ArrayValue) value);
             case RECORD -> record(out, (RecordValue) value);
         };
@@ -104,7 +105,7 @@ public final class KeyEncoding {
         return out;
     }
 
-    private static WireWriter integer(WireWriter out, long value) {
+    static WireWriter integer(WireWriter out, long value) {
         int length = Long.BYTES - Long.numberOfLeadingZeros(value < 0 ? ~value : value) / Byte.SIZE;
         out.u8(value < 0 ? INTEGER_ZERO - 1 - length : INTEGER_ZERO + length);
         for (int i = length - 1; i >= 0; i--) out.u8((int) (value >> (i * Byte.SIZE)) & 0xff);
@@ -140,7 +141,7 @@ public final class KeyEncoding {
     }
 
     /// The bytes 0 and 1 become 1 1 and 1 2, which leaves 0 for the end.
-    private static WireWriter bytes(WireWriter out, Bytes bytes) {
+    static WireWriter bytes(WireWriter out, Bytes bytes) {
         for (int i = 0; i < bytes.length(); i++) {
             int next = bytes.at(i) & 0xff;
             if (next <= 1) out.u8(1).u8(next + 1);

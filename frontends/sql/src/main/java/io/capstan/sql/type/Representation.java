@@ -16,6 +16,8 @@ enum Representation {
     INTERVAL,
     UUID,
     JSON,
+    /// Whatever the type's [TypeHandler] says.
+    HANDLED,
     /// [ArrayValue].
     ARRAY,
     /// [RecordValue].

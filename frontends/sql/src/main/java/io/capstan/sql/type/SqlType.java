@@ -130,6 +130,7 @@ public record SqlType(
 
     /// Whether this type wins when several of its category would do.
     public boolean isPreferred() {
+        if (kind.hasHandler()) return !isArray && kind.handler().isPreferred();
         return is(BOOL) || is(FLOAT8) || is(OID) || is(TEXT) || is(TIMESTAMPTZ) || is(INTERVAL);
     }
 
@@ -172,6 +173,7 @@ public record SqlType(
 
     /// Whether values can be sorted, grouped and tested for equality.
     public boolean isComparable() {
+        if (kind.hasHandler()) return kind.handler().isComparable();
         return kind != TypeKind.JSON && kind != TypeKind.VOID;
     }
 

@@ -62,6 +62,7 @@ public final class TextFormat {
                     objectName(type.kind(), (Long) value, context);
             case INT2VECTOR, OIDVECTOR -> CompositeText.vector((ArrayValue) value);
             case RECORD -> CompositeText.record((RecordValue) value, context);
+            default -> type.kind().handler().format(type, value, context);
         };
     }
 
@@ -106,6 +107,7 @@ public final class TextFormat {
                     objectId(type.kind(), text, context);
             case INT2VECTOR, OIDVECTOR -> parseElements(type.element(), splitVector(text), context);
             case RECORD -> throw recordInput();
+            default -> type.kind().handler().parse(type, text, context);
         };
     }
 
@@ -129,7 +131,7 @@ public final class TextFormat {
                 List.of(text.strip().split("\\s+", ValueLimits.MAX_ARRAY_ELEMENTS + 1)));
     }
 
-    private static DateTimeParser dateTime(String text, String typeName, TypeContext context) {
+    static DateTimeParser dateTime(String text, String typeName, TypeContext context) {
         return new DateTimeParser(
                 text, typeName, context.timeZone(), context::transactionUnixMicros);
     }

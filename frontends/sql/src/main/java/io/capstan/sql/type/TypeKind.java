@@ -1,6 +1,8 @@
 package io.capstan.sql.type;
 
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The types that are not arrays, with their facts from PostgreSQL's `pg_type`. Clients and stored
 /// schemas rely on the OIDs.
@@ -26,6 +28,26 @@ public enum TypeKind {
     UUID(2950, 2951, "uuid", 16, 'U', Representation.UUID),
     JSON(114, 199, "json", -1, 'U', Representation.STRING),
     JSONB(3802, 3807, "jsonb", -1, 'U', Representation.JSON),
+    JSONPATH(4072, 4073, "jsonpath", -1, 'U', new JsonPathType()),
+    INT4RANGE(3904, 3905, "int4range", -1, 'R', new RangeType(false, 'i')),
+    INT8RANGE(3926, 3927, "int8range", -1, 'R', new RangeType(false, 'd')),
+    NUMRANGE(3906, 3907, "numrange", -1, 'R', new RangeType(false, 'i')),
+    TSRANGE(3908, 3909, "tsrange", -1, 'R', new RangeType(false, 'd')),
+    TSTZRANGE(3910, 3911, "tstzrange", -1, 'R', new RangeType(false, 'd')),
+    DATERANGE(3912, 3913, "daterange", -1, 'R', new RangeType(false, 'i')),
+    INT4MULTIRANGE(4451, 6150, "int4multirange", -1, 'R', new RangeType(true, 'i')),
+    INT8MULTIRANGE(4536, 6157, "int8multirange", -1, 'R', new RangeType(true, 'd')),
+    NUMMULTIRANGE(4532, 6151, "nummultirange", -1, 'R', new RangeType(true, 'i')),
+    TSMULTIRANGE(4533, 6152, "tsmultirange", -1, 'R', new RangeType(true, 'd')),
+    TSTZMULTIRANGE(4534, 6153, "tstzmultirange", -1, 'R', new RangeType(true, 'd')),
+    DATEMULTIRANGE(4535, 6155, "datemultirange", -1, 'R', new RangeType(true, 'i')),
+    TIMETZ(1266, 1270, "time with time zone", 12, 'D', new ZonedTimeType()),
+    BIT(1560, 1561, "bit", -1, 'V', new BitStringType(false)),
+    VARBIT(1562, 1563, "bit varying", -1, 'V', new BitStringType(true)),
+    INET(869, 1041, "inet", -1, 'I', new InetType(false)),
+    CIDR(650, 651, "cidr", -1, 'I', new InetType(true)),
+    MACADDR(829, 1040, "macaddr", 6, 'U', new MacAddressType(6)),
+    MACADDR8(774, 775, "macaddr8", 8, 'U', new MacAddressType(8)),
     OID(26, 1028, "oid", 4, 'N', Representation.LONG),
     TID(27, 1010, "tid", 6, 'U', Representation.BYTES),
     XID(28, 1011, "xid", 4, 'U', Representation.LONG),
@@ -56,6 +78,19 @@ public enum TypeKind {
     final char category;
     final Representation representation;
 
+    @SuppressWarnings("ImmutableEnumChecker") // Handlers have only final fields.
+    private final @Nullable TypeHandler<?> handler;
+
+    TypeKind(
+            int oid,
+            int arrayOid,
+            String displayName,
+            int length,
+            char category,
+            TypeHandler<?> handler) {
+        this(oid, arrayOid, displayName, length, category, Representation.HANDLED, handler);
+    }
+
     TypeKind(
             int oid,
             int arrayOid,
@@ -63,6 +98,18 @@ public enum TypeKind {
             int length,
             char category,
             Representation representation) {
+        this(oid, arrayOid, displayName, length, category, representation, null);
+    }
+
+    TypeKind(
+            int oid,
+            int arrayOid,
+            String displayName,
+            int length,
+            char category,
+            Representation representation,
+            @Nullable TypeHandler<?> handler) {
+        this.handler = handler;
         this.oid = oid;
         this.arrayOid = arrayOid;
         this.typeName = name().toLowerCase(Locale.ROOT);
@@ -70,6 +117,15 @@ public enum TypeKind {
         this.length = length;
         this.category = category;
         this.representation = representation;
+    }
+
+    public boolean hasHandler() {
+        return handler != null;
+    }
+
+    @SuppressWarnings("unchecked") // Callers pass only values of this type.
+    public TypeHandler<Object> handler() {
+        return (TypeHandler<Object>) Objects.requireNonNull(handler, typeName);
     }
 
     public boolean hasArrayType() {

@@ -16,10 +16,9 @@ public final class TypeNames {
     /// Types of PostgreSQL that are refused as unsupported rather than unknown.
     private static final Pattern UNSUPPORTED =
             Pattern.compile(
-                    "timetz|bit|varbit|money|xml|inet|cidr|macaddr8?|point|line|lseg|box|path|polygon|circle"
-                            + "|tsvector|tsquery|jsonpath|pg_lsn|tid|cid|xid8|refcursor"
-                            + "|reg(oper|operator|config|dictionary|collation)"
-                            + "|(int4|int8|num|ts|tstz|date)(multi)?range");
+                    "money|xml|point|line|lseg|box|path|polygon|circle"
+                            + "|tsvector|tsquery|pg_lsn|tid|cid|xid8|refcursor"
+                            + "|reg(oper|operator|config|dictionary|collation)");
 
     private static final int MAX_SPELLING_LENGTH = 200;
     private static final Pattern MODIFIERS =
@@ -70,7 +69,7 @@ public final class TypeNames {
             case "dec", "decimal" -> "numeric";
             case "float" -> "float8";
             case "char" -> "bpchar";
-            case "time with time zone" -> "timetz";
+
             default ->
                     Arrays.stream(TypeKind.values())
                             .filter(kind -> kind.displayName.equals(name))

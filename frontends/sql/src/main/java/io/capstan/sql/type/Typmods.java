@@ -1,5 +1,6 @@
 package io.capstan.sql.type;
 
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.number.Numerics;
@@ -7,6 +8,7 @@ import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.time.Interval;
 import io.capstan.sql.type.time.IntervalFields;
 import java.util.List;
+import java.util.OptionalInt;
 
 /// Type modifiers, such as the 10 and 2 of `numeric(10,2)`: packs them into one number the way that
 /// PostgreSQL's clients unpack them, and fits values to them.
@@ -30,33 +32,40 @@ final class Typmods {
                     case VARCHAR -> encodeLength("varchar", first);
                     case BPCHAR -> encodeLength("char", first);
                     case NUMERIC -> encodeNumeric(first, hasSecond ? modifiers.get(1) : 0);
-                    case TIME, TIMESTAMP, TIMESTAMPTZ -> fractionDigits(first);
+                    case TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ -> fractionDigits(first);
                     case INTERVAL ->
                             IntervalFields.ofMask(first).mask() << 16
                                     | (hasSecond ? fractionDigits(modifiers.get(1)) : LOW_HALF);
-                    default ->
-                            throw new SqlException(
-                                    SqlState.SYNTAX_ERROR,
-                                    "type modifier is not allowed for type \""
-                                            + kind.typeName
-                                            + "\"");
+                    default -> encodeByHandler(kind, first);
                 };
         if (modifiers.size() > (kind == TypeKind.NUMERIC || kind == TypeKind.INTERVAL ? 2 : 1))
             throw invalid("invalid type modifier");
         return typmod;
     }
 
+    private static int encodeByHandler(TypeKind kind, int modifier) {
+        return (kind.hasHandler() ? kind.handler().typmod(modifier) : OptionalInt.empty())
+                .orElseThrow(() ->
+                        SqlErrors.of(
+                                SqlState.SYNTAX_ERROR,
+                                "type modifier is not allowed for type \"%s\"",
+                                kind.typeName));
+    }
+
     /// Whether fitting a value to it takes no more memory than for a modifier that SQL can name.
     static boolean isHarmless(TypeKind kind, int typmod) {
+        if (kind == TypeKind.BIT) return typmod <= BitString.MAX_LENGTH;
         return kind != TypeKind.BPCHAR || typmod - OFFSET <= MAX_CHARACTERS;
     }
 
     static String format(TypeKind kind, int typmod) {
+        if (typmod < 0 && kind == TypeKind.BIT) return "\"bit\"";
         if (typmod < 0) return kind == TypeKind.BPCHAR ? kind.typeName : kind.displayName;
         return switch (kind) {
             case VARCHAR, BPCHAR -> kind.displayName + "(" + (typmod - OFFSET) + ")";
             case NUMERIC -> "numeric(" + precision(typmod) + "," + scale(typmod) + ")";
-            case TIME, TIMESTAMP, TIMESTAMPTZ ->
+            case BIT, VARBIT -> kind.displayName + "(" + typmod + ")";
+            case TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ ->
                     kind.displayName.replace(" with", "(" + typmod + ") with");
             case INTERVAL ->
                     "interval"
@@ -83,7 +92,10 @@ final class Typmods {
                             .fit(
                                     (Interval) value,
                                     Math.min(typmod & LOW_HALF, MAX_FRACTION_DIGITS));
-            default -> value;
+            default ->
+                    type.kind().hasHandler()
+                            ? type.kind().handler().fit(type, value, explicit)
+                            : value;
         };
     }
 

@@ -88,6 +88,7 @@ public final class ValueEncoding {
                             .u8(JSON_AS_TEXT)
                             .raw(Bytes.utf8(JsonText.format((Json) value)))
                             .take();
+            case HANDLED -> TypeHandlers.store(type, value);
             case ARRAY -> encodeArray(type.element(), (ArrayValue) value);
             case RECORD -> throw new IllegalArgumentException("records are not stored");
         };
@@ -105,6 +106,7 @@ public final class ValueEncoding {
             case INTERVAL -> new Interval(content.intAt(0), content.intAt(4), content.longAt(8));
             case UUID -> new UUID(content.longAt(0), content.longAt(8));
             case JSON -> decodeJson(new WireReader(content));
+            case HANDLED -> TypeHandlers.load(type, content);
             case ARRAY -> decodeArray(type.element(), new WireReader(content));
             case RECORD -> throw new IllegalArgumentException("records are not stored");
         };

@@ -43,6 +43,7 @@ public final class Values {
             case INTERVAL -> ((Interval) a).compareLength((Interval) b);
             case UUID -> compareUuids((UUID) a, (UUID) b);
             case JSON -> KeyEncoding.encode(type, a).compareTo(KeyEncoding.encode(type, b));
+            case HANDLED -> type.kind().handler().compare(type, a, b);
             case ARRAY -> compareArrays(type.element(), (ArrayValue) a, (ArrayValue) b);
             case RECORD -> compareRecords((RecordValue) a, (RecordValue) b);
         };
@@ -64,7 +65,7 @@ public final class Values {
                     value instanceof BigDecimal finite ? finite.stripTrailingZeros() : value;
             case FLOAT, DOUBLE -> withoutNegativeZero(value);
             case PADDED_STRING -> Texts.unpad((String) value);
-            case INTERVAL, JSON, ARRAY, RECORD -> KeyEncoding.encode(type, value);
+            case INTERVAL, JSON, HANDLED, ARRAY, RECORD -> KeyEncoding.encode(type, value);
         };
     }
 
@@ -112,7 +113,7 @@ public final class Values {
             case Json json -> json.sizeBytes();
             case ArrayValue array -> sizeOfAll(array.elements(), depth + 1);
             case RecordValue row -> sizeOfAll(row.values(), depth + 1);
-            default -> OBJECT_BYTES;
+            default -> TypeHandlers.sizeBytes(value, OBJECT_BYTES);
         };
     }
 

@@ -22,6 +22,8 @@ final class TableTraitsTest {
                         "CREATE TABLE t () INHERITS (plain)",
                         "CREATE TABLE t (a int UNIQUE DEFERRABLE)",
                         "CREATE TABLE t (a tid)",
+                        "CREATE TABLE t (a inet[])",
+                        "CREATE VIEW v AS SELECT int4range(1, 2) AS a",
                         "CREATE INDEX ON plain (id) INCLUDE (up)"))
             assertThat(database.error(sql)).as(sql).hasMessageContaining("cluster version");
     }

@@ -2,9 +2,7 @@
 -- The grammars avoid these cases. docs/reference/sql-types.md lists them for users.
 
 -- Refused by name.
-SELECT '10:00+02'::timetz -- 0A000
 SELECT to_tsvector('a') -- 0A000
-SELECT jsonb_path_exists('1', '$') -- 0A000
 SELECT 'aa' ~ '(a)\1' -- 0A000
 SELECT to_char(4, 'RN') -- 0A000
 SELECT to_char('NaN'::numeric, '999') -- 0A000
@@ -45,7 +43,6 @@ SELECT nullif(date '2020-01-01', timestamp '2021-01-01') -- [[2020-01-01 00:00:0
 SELECT date '5000000-01-01' > timestamp '2021-01-01' -- 22008
 
 -- With fewer types, fewer calls are ambiguous.
-SELECT trunc('1') -- [[1]]
 SELECT '1' @> 2 -- 42883
 SELECT unnest(NULL) -- 42804
 

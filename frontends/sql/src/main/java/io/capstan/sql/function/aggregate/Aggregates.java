@@ -3,6 +3,8 @@ package io.capstan.sql.function.aggregate;
 import io.capstan.sql.function.AggregateState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.type.BitString;
+import io.capstan.sql.type.Texts;
 import io.capstan.sql.type.Values;
 import io.capstan.sql.type.number.Floats;
 import io.capstan.sql.type.number.Numerics;
@@ -62,6 +64,8 @@ public final class Aggregates {
                         "timestamp",
                         "timestamptz",
                         "interval",
+                        "timetz",
+                        "inet",
                         "anyarray");
         ordered.aggregate(
                 "min(T) T", FoldingAggregate.of(Object.class, (min, a) -> extreme(min, a, -1)));
@@ -81,6 +85,12 @@ public final class Aggregates {
                 "bit_or(T) T", FoldingAggregate.of(Long.class, (bits, a) -> bits | a.int8(0)));
         integers.aggregate(
                 "bit_xor(T) T", FoldingAggregate.of(Long.class, (bits, a) -> bits ^ a.int8(0)));
+        for (BitString.Operation operation : BitString.Operation.values())
+            registry.aggregate(
+                    "bit_" + Texts.lower(operation.name()) + "(bit) bit",
+                    FoldingAggregate.of(
+                            BitString.class,
+                            (bits, a) -> bits.combine(operation, (BitString) a.value(0))));
         registerSums(registry);
         Variances.register(registry);
         Regressions.register(registry);

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// row. `finish` makes the result from the state and the number of rows.
 ///
 /// @param isMergeable whether `step` is associative and commutative, and accepts a state as a row
-record FoldingAggregate<S>(
+public record FoldingAggregate<S>(
         Class<S> stateClass,
         BiFunction<S, Arguments, S> step,
         BiFunction<S, Long, Object> finish,
         boolean isMergeable)
         implements FunctionBody.Aggregate {
-    static <S> FoldingAggregate<S> of(Class<S> stateClass, BiFunction<S, Arguments, S> step) {
+    public static <S> FoldingAggregate<S> of(
+            Class<S> stateClass, BiFunction<S, Arguments, S> step) {
         return new FoldingAggregate<>(stateClass, step, (state, _) -> state, true);
     }
 

@@ -99,7 +99,7 @@ public final class DateTimeFunctions {
         return a.type(index).is(SqlType.DATE) ? DateTimes.startOfDay(a.int8(index)) : a.int8(index);
     }
 
-    private static long now(Arguments a) {
+    static long now(Arguments a) {
         return DateTimes.fromUnixMicros(a.context().transactionUnixMicros());
     }
 
@@ -107,7 +107,7 @@ public final class DateTimeFunctions {
         return DateTimes.toLocal(now(a), a.context().timeZone());
     }
 
-    private static long offsetMicros(Arguments a) {
+    static long offsetMicros(Arguments a) {
         Interval offset = a.interval(0);
         if (offset.months() != 0 || offset.days() != 0)
             throw new SqlException(

@@ -11,6 +11,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.time.Interval;
+import io.capstan.sql.type.time.ZonedTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ public final class DateTimeOperators {
                         "T, T, T, interval",
                         "T, interval, T, interval")) {
             String signature = "overlaps(" + ends + ") bool";
+            if (!ends.contains("interval")) periods.forTypes("timetz").scalar(signature, overlaps);
             periods.forTypes("time", "timestamp").scalar(signature, overlaps);
             // Adding days to an instant depends on the time zone.
             (ends.contains("interval") ? periods.stable() : periods)
@@ -89,15 +91,19 @@ public final class DateTimeOperators {
     }
 
     private static @Nullable Period period(Arguments a, int first) {
-        Object second = a.nullable(first + 1);
-        if (a.isNull(first)) return second instanceof Long known ? new Period(known, null) : null;
-        long start = a.int8(first);
+        Object second = periodEnd(a.nullable(first + 1));
+        if (!(periodEnd(a.nullable(first)) instanceof Long start))
+            return second instanceof Long known ? new Period(known, null) : null;
         if (second == null) return new Period(start, null);
         long end =
                 second instanceof Interval length
                         ? shift(a.type(first), start, length, a.context())
                         : (Long) second;
         return new Period(Math.min(start, end), Math.max(start, end));
+    }
+
+    private static @Nullable Object periodEnd(@Nullable Object value) {
+        return value instanceof ZonedTime time ? (Object) time.rank() : value;
     }
 
     private static @Nullable Boolean overlap(@Nullable Period a, @Nullable Period b) {

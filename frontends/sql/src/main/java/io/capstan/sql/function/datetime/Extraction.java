@@ -14,6 +14,7 @@ import io.capstan.sql.type.number.Numerics;
 import io.capstan.sql.type.time.CalendarUnit;
 import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.time.Interval;
+import io.capstan.sql.type.time.ZonedTime;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
@@ -55,7 +56,7 @@ final class Extraction {
     static void register(FunctionRegistry registry) {
         for (FunctionRegistry typed :
                 List.of(
-                        registry.forTypes("date", "time", "timestamp", "interval"),
+                        registry.forTypes("date", "time", "timetz", "timestamp", "interval"),
                         registry.stable().forTypes("timestamptz"))) {
             typed.scalar("extract(text, T) numeric", Extraction::extract);
             typed.scalar("date_part(text, T) float8", Extraction::datePart);
@@ -87,6 +88,7 @@ final class Extraction {
 
     private @Nullable Number value() {
         if (type.is(SqlType.INTERVAL)) return ofInterval(a.interval(1));
+        if (a.value(1) instanceof ZonedTime time) return ofZonedTime(time);
         long value = a.int8(1);
         if (type.is(SqlType.TIME)) return field.equals("epoch") ? seconds(value) : ofTime(value);
         if (DateTimes.isFinite(value))
@@ -146,6 +148,16 @@ final class Extraction {
             case "minute" -> micros / MINUTE_MICROS % 60;
             case "hour" -> micros / HOUR_MICROS;
             default -> throw refusal();
+        };
+    }
+
+    private Number ofZonedTime(ZonedTime time) {
+        return switch (field) {
+            case "epoch" -> seconds(time.utcMicros());
+            case "timezone" -> (long) time.offsetSeconds();
+            case "timezone_hour" -> time.offsetSeconds() / 3600L;
+            case "timezone_minute" -> time.offsetSeconds() / 60L % 60;
+            default -> ofTime(time.micros());
         };
     }
 

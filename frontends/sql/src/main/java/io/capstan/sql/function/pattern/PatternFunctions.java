@@ -6,6 +6,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.Texts;
+import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,13 @@ public final class PatternFunctions {
                 "regexp_split_to_array(text, text, text?) text[]", a -> ArrayValue.of(split(a)));
         registry.setReturning(
                 "regexp_split_to_table(text, text, text?) text", a -> split(a).iterator());
+    }
+
+    public static boolean matches(String text, String pattern, String flags, TypeContext context) {
+        return new RegexSearch(pattern, new RegexFlags(flags), text, context)
+                .matches(0)
+                .findFirst()
+                .isPresent();
     }
 
     private static void operator(

@@ -184,7 +184,11 @@ final class DateTimeFields {
         }
     }
 
-    private ZoneOffset offset() {
+    long roundedTime() {
+        return DateTimes.roundMicros(time(), digits);
+    }
+
+    ZoneOffset offset() {
         int hours = get(Field.OFFSET_HOURS);
         int minutes = get(Field.OFFSET_MINUTES);
         if (hours < 0 || hours > 15 || minutes < 0 || minutes > 59)

@@ -58,6 +58,42 @@ final class DateTimeReader {
         return reader.fields;
     }
 
+    /// As the SQL standard wants it: all of the template must match all of the text.
+    static DateTimeFields readStrictly(String text, List<TemplatePart> parts) {
+        var reader = new DateTimeReader(text);
+        reader.exact = true;
+        for (int i = 0; i < parts.size(); i++) {
+            TemplatePart part = parts.get(i);
+            if (reader.at == text.length())
+                throw mismatch("input string is too short for datetime format");
+            reader.fixedWidth =
+                    !part.unpadded()
+                            && part.ordinal().isEmpty()
+                            && i + 1 < parts.size()
+                            && startsWithDigit(parts.get(i + 1));
+            if (part.field().isEmpty()) reader.expect(part);
+            else if (!part.field().equals("FX")) reader.readField(part);
+        }
+        if (!text.substring(reader.at).isBlank())
+            throw mismatch("trailing characters remain in input string after datetime format");
+        return reader.fields;
+    }
+
+    private void expect(TemplatePart literal) {
+        if (!text.startsWith(literal.text(), at))
+            throw mismatch(
+                    "unmatched format "
+                            + (literal.quoted() ? "character" : "separator")
+                            + " \""
+                            + literal.text()
+                            + "\"");
+        at += literal.text().length();
+    }
+
+    private static SqlException mismatch(String message) {
+        return new SqlException(SqlState.INVALID_DATETIME_FORMAT, message);
+    }
+
     private static boolean startsWithDigit(TemplatePart part) {
         return part.field().isEmpty()
                 ? !part.text().isEmpty() && isDigit(part.text().charAt(0))

@@ -93,6 +93,13 @@ public final class DateTimeParser {
         return time;
     }
 
+    public ZonedTime zonedTime() {
+        long local = DateTimes.timestamp(hasDate() ? date() : today(), time());
+        ZoneId zone = zoneForLocal == null ? sessionZone : zoneForLocal.apply(local);
+        return new ZonedTime(
+                time(), (int) ((local - DateTimes.toInstant(local, zone)) / SECOND_MICROS));
+    }
+
     public long timestamp() {
         return DateTimes.timestamp(date(), time == null ? 0 : time);
     }

@@ -30,7 +30,7 @@ public final class DateTimes {
     public static final long FIRST_DATE = -2_451_545;
 
     private static final long LAST_DATE = date(LocalDate.of(5_874_897, 12, 31));
-    private static final long LAST_TIMESTAMP_DATE = date(LocalDate.of(294_276, 12, 31));
+    public static final long LAST_TIMESTAMP_DATE = date(LocalDate.of(294_276, 12, 31));
 
     private DateTimes() {}
 
