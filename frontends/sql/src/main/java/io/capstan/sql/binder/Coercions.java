@@ -181,7 +181,7 @@ record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator s
                 new CachedExpression(
                         new Conversion(literal, cast, type, CastContext.IMPLICIT),
                         slots.allocate());
-        return (type.isArray() ? type.element() : type).category() == 'D'
+        return "DR".indexOf((type.isArray() ? type.element() : type).category()) >= 0
                 ? new DateTimeLiteral(reading, constant)
                 : reading;
     }

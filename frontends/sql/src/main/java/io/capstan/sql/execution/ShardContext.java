@@ -9,6 +9,7 @@ import io.capstan.sql.memory.SessionMemory;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.TypeKind;
 import java.time.ZoneId;
 
@@ -65,7 +66,7 @@ final class ShardContext implements StatementContext, FunctionContext {
     }
 
     @Override
-    public boolean printsIsoIntervals() {
+    public TextStyle style() {
         throw noSession();
     }
 

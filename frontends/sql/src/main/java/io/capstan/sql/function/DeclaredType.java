@@ -33,6 +33,8 @@ public sealed interface DeclaredType {
                 case ANYELEMENT -> 2283;
                 case ANYNONARRAY -> 2776;
                 case ANYARRAY -> 2277;
+                case ANYRANGE -> 3831;
+                case ANYMULTIRANGE -> 4537;
                 case ANYCOMPATIBLE -> 5077;
                 case ANYCOMPATIBLEARRAY -> 5078;
             };

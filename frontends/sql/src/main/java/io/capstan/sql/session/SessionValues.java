@@ -33,6 +33,7 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.TypeKind;
 import java.time.ZoneId;
@@ -72,8 +73,8 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     }
 
     @Override
-    public boolean printsIsoIntervals() {
-        return context.settings().parsed().isoIntervals();
+    public TextStyle style() {
+        return context.settings().parsed().style();
     }
 
     @Override

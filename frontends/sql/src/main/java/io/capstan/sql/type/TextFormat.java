@@ -46,17 +46,14 @@ public final class TextFormat {
                     UNKNOWN ->
                     (String) value;
             case NUMERIC -> Numerics.format((Number) value);
-            case FLOAT4, FLOAT8 -> Floats.format((Number) value);
+            case FLOAT4, FLOAT8 -> context.style().format((Number) value);
             case TID -> Tids.format((Bytes) value, context);
-            case BYTEA -> "\\x" + ((Bytes) value).hex();
-            case DATE -> DateTimeText.date((Long) value);
+            case BYTEA -> context.style().format((Bytes) value);
+            case DATE -> context.style().dates().date((Long) value);
             case TIME -> DateTimeText.time((Long) value);
-            case TIMESTAMP -> DateTimeText.timestamp((Long) value, null);
-            case TIMESTAMPTZ -> DateTimeText.timestamp((Long) value, context.timeZone());
-            case INTERVAL ->
-                    context.printsIsoIntervals()
-                            ? DateTimeText.isoInterval((Interval) value)
-                            : DateTimeText.interval((Interval) value);
+            case TIMESTAMP -> context.style().dates().timestamp((Long) value, null);
+            case TIMESTAMPTZ -> context.style().dates().timestamp((Long) value, context.timeZone());
+            case INTERVAL -> context.style().intervals().format((Interval) value);
             case JSONB -> JsonText.format((Json) value);
             case REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
                     objectName(type.kind(), (Long) value, context);
@@ -99,7 +96,11 @@ public final class TextFormat {
             case TIME -> dateTime(text, "time", context).time();
             case TIMESTAMP -> dateTime(text, "timestamp", context).timestamp();
             case TIMESTAMPTZ -> dateTime(text, type.displayName(), context).instant();
-            case INTERVAL -> IntervalParser.parse(text, Typmods.intervalFields(type.typmod()));
+            case INTERVAL ->
+                    IntervalParser.parse(
+                            text,
+                            Typmods.intervalFields(type.typmod()),
+                            () -> context.style().intervals());
             case UUID -> parseUuid(text);
             case JSON -> JsonParser.validate(text);
             case JSONB -> JsonParser.parse(text);
@@ -133,7 +134,11 @@ public final class TextFormat {
 
     static DateTimeParser dateTime(String text, String typeName, TypeContext context) {
         return new DateTimeParser(
-                text, typeName, context.timeZone(), context::transactionUnixMicros);
+                text,
+                typeName,
+                context.style().dates().order(),
+                context.timeZone(),
+                context::transactionUnixMicros);
     }
 
     private static boolean parseBoolean(String text) {

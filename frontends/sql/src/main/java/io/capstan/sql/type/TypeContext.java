@@ -40,9 +40,8 @@ public interface TypeContext {
 
     long transactionUnixMicros();
 
-    /// Whether `IntervalStyle` is `iso_8601`.
-    default boolean printsIsoIntervals() {
-        return false;
+    default TextStyle style() {
+        return TextStyle.DEFAULT;
     }
 
     /// The text of a `regclass`, `regproc`, `regnamespace` or `regrole`: the object's name, or the

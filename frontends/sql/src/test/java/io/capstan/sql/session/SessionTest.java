@@ -133,7 +133,7 @@ class SessionTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "set datestyle = 'German'",
+                "set xmloption = document",
                 "create temp table u () with (replicas = 5)",
                 "create index on t using gin (n)",
                 "alter table t set (replicas = 5), add m int",

@@ -28,9 +28,7 @@ SELECT cbrt(27.0::float8 * 125) -- [[15]]
 SELECT '"\u0000"'::json -- 22P05
 
 -- Rare spellings of dates, zones and intervals are not read.
-SELECT 'y2001m02d04'::date -- 22007
 SELECT '2020-01-01 00:00 ABC3DEF'::timestamptz -- 22007
-SELECT 'P1e2D'::interval -- 22007
 
 -- An infinite timestamp has no time of day. PostgreSQL gives NULL.
 SELECT 'infinity'::timestamp::time -- 22008

@@ -84,6 +84,7 @@ public final class JsonConstruction {
             case JSONB -> JsonText.format((Json) value);
             case NUMERIC, FLOAT4, FLOAT8 ->
                     quoteUnlessFinite(TextFormat.format(type, value, context));
+            case DATE -> JsonText.quote(DateTimeText.date((Long) value));
             case TIMESTAMP -> JsonText.quote(DateTimeText.isoTimestamp((Long) value, null));
             case TIMESTAMPTZ ->
                     JsonText.quote(DateTimeText.isoTimestamp((Long) value, context.timeZone()));

@@ -12,13 +12,11 @@ import io.capstan.sql.type.time.CalendarNames;
 import io.capstan.sql.type.time.DateTimeText;
 import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.time.Interval;
+import io.capstan.sql.type.time.ZoneAbbreviations;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.IsoFields;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +45,7 @@ final class DateTimePrinter {
         day = date.getDayOfMonth();
         micros = DateTimes.timeOf(local);
         offsetSeconds = (int) ((local - timestamp) / SECOND_MICROS);
-        zoneName = () -> zone == null ? "" : abbreviation(timestamp, zone);
+        zoneName = () -> zone == null ? "" : ZoneAbbreviations.at(timestamp, zone);
     }
 
     DateTimePrinter(Interval interval) {
@@ -95,7 +93,7 @@ final class DateTimePrinter {
     }
 
     private String printCalendarField(TemplatePart part) {
-        if (date == null) throw notForIntervals();
+        if (date == null) return printIntervalField(part);
         int weekday = date.getDayOfWeek().getValue();
         int isoWeek = date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
         return switch (part.field()) {
@@ -125,6 +123,28 @@ final class DateTimePrinter {
         };
     }
 
+    private String printIntervalField(TemplatePart part) {
+        long days = (year * 12L + month) * Interval.MONTH_DAYS + day;
+        return switch (part.field()) {
+            case "RM" ->
+                    year == 0 && month == 0
+                            ? ""
+                            : word(
+                                    part,
+                                    ROMAN_MONTHS.get(
+                                            month == 0
+                                                    ? (year > 0 ? 11 : 0)
+                                                    : month > 0 ? month - 1 : 12 + month),
+                                    4);
+            case "DDD" -> number(part, days, 3);
+            case "WW" -> number(part, (days - 1) / 7 + 1, 2);
+            case "W" -> number(part, (day - 1L) / 7 + 1, 1);
+            case "Q" -> month == 0 ? "" : number(part, (month - 1L) / 3 + 1, 1);
+            case "CC" -> number(part, year / 100, 2);
+            default -> throw notForIntervals();
+        };
+    }
+
     private String fraction(int digits) {
         long fraction = micros % SECOND_MICROS / Math.powExact(10, 6 - digits);
         return Integers.padded(fraction, fraction < 0 ? digits - 1 : digits);
@@ -151,15 +171,6 @@ final class DateTimePrinter {
 
     private static int yearOfEra(int year) {
         return year > 0 ? year : 1 - year;
-    }
-
-    private static String abbreviation(long instant, ZoneId zone) {
-        if (zone instanceof ZoneOffset fixed)
-            return fixed.getTotalSeconds() == 0
-                    ? "UTC"
-                    : DateTimeText.offset(fixed.getTotalSeconds(), false);
-        return DateTimeFormatter.ofPattern("zzz", Locale.US)
-                .format(DateTimes.javaInstant(instant).atZone(zone));
     }
 
     private static SqlException notForIntervals() {

@@ -2,6 +2,9 @@ package io.capstan.sql.session.setting;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.store.PushdownMode;
+import io.capstan.sql.type.TextStyle;
+import io.capstan.sql.type.time.DateStyle;
+import io.capstan.sql.type.time.IntervalStyle;
 import io.capstan.sql.type.time.TimeZones;
 import java.time.ZoneId;
 import java.util.List;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// limit. `stagingRows` is 0 under three-phase commit, which cannot commit staged writes.
 public record ParsedSettings(
         ZoneId timeZone,
-        boolean isoIntervals,
+        TextStyle style,
         List<String> searchPath,
         @Nullable Consistency level,
         PushdownMode pushdown,
@@ -33,7 +36,7 @@ public record ParsedSettings(
                 setting -> (long) Amount.TIMEOUT.parse(setting, values.apply(setting));
         return new ParsedSettings(
                 TimeZones.parse(values.apply(Setting.TIME_ZONE)),
-                values.apply(Setting.INTERVAL_STYLE).equals("iso_8601"),
+                style(values),
                 schemas(
                         values.apply(Setting.SEARCH_PATH),
                         values.apply(Setting.SESSION_AUTHORIZATION)),
@@ -55,6 +58,15 @@ public record ParsedSettings(
                 millis.apply(Setting.IDLE_TIMEOUT),
                 millis.apply(Setting.IDLE_IN_TRANSACTION_TIMEOUT),
                 logMinDuration(values.apply(Setting.LOG_MIN_DURATION)));
+    }
+
+    private static TextStyle style(Function<Setting, String> values) {
+        return new TextStyle(
+                DateStyle.DEFAULT.with(values.apply(Setting.DATE_STYLE)),
+                IntervalStyle.valueOf(
+                        values.apply(Setting.INTERVAL_STYLE).toUpperCase(Locale.ROOT)),
+                values.apply(Setting.BYTEA_OUTPUT).equals("escape"),
+                Integer.parseInt(values.apply(Setting.EXTRA_FLOAT_DIGITS)));
     }
 
     private static long logMinDuration(String value) {

@@ -9,6 +9,7 @@ import static io.capstan.sql.session.setting.SettingType.fixed;
 import static io.capstan.sql.session.setting.SettingType.oneOf;
 
 import io.capstan.sql.activity.StatementTable;
+import io.capstan.sql.type.time.DateStyle;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 public enum Setting implements SettingDefinition {
     APPLICATION_NAME("application_name", "", ANY_TEXT, "The client's name."),
     ARRAY_NULLS("array_nulls", "on", SettingType.FIXED_BOOLEAN, "NULL in an array is a null."),
-    BYTEA_OUTPUT("bytea_output", "hex", fixed("hex"), "How bytea is printed."),
+    BYTEA_OUTPUT("bytea_output", "hex", oneOf("escape", "hex"), "How bytea is printed."),
     COMMIT(
             "capstan.commit",
             "2pc",
@@ -61,7 +62,7 @@ public enum Setting implements SettingDefinition {
     DATE_STYLE(
             "DateStyle",
             "ISO, MDY",
-            fixed("(iso|mdy|us)(, *(iso|mdy|us))?"),
+            (_, value) -> DateStyle.DEFAULT.with(value).toString(),
             "How dates are printed and read."),
     DEFAULT_ACCESS_METHOD(
             "default_table_access_method",

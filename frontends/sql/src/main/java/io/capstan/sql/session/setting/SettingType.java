@@ -31,11 +31,7 @@ interface SettingType {
                     value.equalsIgnoreCase("sql_ascii")
                             ? "SQL_ASCII"
                             : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
-    SettingType INTERVAL_STYLE =
-            (setting, value) ->
-                    value.equalsIgnoreCase("iso_8601")
-                            ? "iso_8601"
-                            : fixed("postgres").normalize(setting, value);
+    SettingType INTERVAL_STYLE = oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601");
     SettingType CONSISTENCY = (_, value) -> level(value).map(Consistency::toString).orElse("");
 
     SettingType READ_ONLY =
@@ -45,10 +41,8 @@ interface SettingType {
 
     SettingType FLOAT_DIGITS =
             (setting, value) -> {
-                if (value.matches("[123]")) return value;
-                throw value.matches("0|-\\d+")
-                        ? setting.unsupported(value)
-                        : setting.invalid(value);
+                if (value.matches("[0-3]|-[1-9]|-1[0-5]")) return value;
+                throw setting.invalid(value);
             };
 
     SettingType TIME_ZONE =

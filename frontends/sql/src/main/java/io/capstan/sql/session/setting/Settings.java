@@ -145,7 +145,7 @@ public final class Settings {
         requireRightToSet(name);
         String normalized =
                 value != null
-                        ? normalize(name, value, user)
+                        ? normalize(name, completed(setting, value), user)
                         : atConnection
                                 .session()
                                 .getOrDefault(key, setting == null ? "" : setting.initialValue());
@@ -161,6 +161,13 @@ public final class Settings {
                                 ? current.session()
                                 : with(current.session(), key, normalized),
                         with(current.effective(), key, normalized)));
+    }
+
+    /// The half of `DateStyle` that a value leaves out stays as it is.
+    private String completed(@Nullable SettingDefinition setting, String value) {
+        return setting == Setting.DATE_STYLE
+                ? parsed().style().dates().with(value).toString()
+                : value;
     }
 
     /// Otherwise a user could fill the node's log, or stay out of it.

@@ -36,10 +36,23 @@ public final class Floats {
         String shortest = value.toString();
         if (!Double.isFinite(value.doubleValue())) return shortest;
         if (value.doubleValue() == 0) return shortest.startsWith("-") ? "-0" : "0";
-        BigDecimal decimal = withoutTie(new BigDecimal(shortest).stripTrailingZeros(), value);
+        return layOut(
+                withoutTie(new BigDecimal(shortest).stripTrailingZeros(), value),
+                value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS);
+    }
+
+    /// Rounded to so many significant digits.
+    public static String format(Number value, int digits) {
+        if (!Double.isFinite(value.doubleValue()) || value.doubleValue() == 0) return format(value);
+        return layOut(
+                new BigDecimal(value.doubleValue(), new MathContext(digits, RoundingMode.HALF_EVEN))
+                        .stripTrailingZeros(),
+                digits);
+    }
+
+    private static String layOut(BigDecimal decimal, int maxIntegerDigits) {
         int exponent = decimal.precision() - decimal.scale() - 1;
-        if (exponent >= -4 && exponent < (value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS))
-            return decimal.toPlainString();
+        if (exponent >= -4 && exponent < maxIntegerDigits) return decimal.toPlainString();
         return decimal.scaleByPowerOfTen(-exponent).toPlainString()
                 + (exponent < 0 ? "e" : "e+")
                 + Integers.padded(exponent, 2);

@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /// The units of interval literals, `date_trunc` and `extract`, from the shortest to the longest.
 public enum CalendarUnit {
-    MICROSECOND(0, 0, 1, "microsecond microseconds us usec usecs usecond useconds"),
-    MILLISECOND(0, 0, 1000, "millisecond milliseconds ms msec msecs msecond mseconds"),
+    MICROSECOND(0, 0, 1, "microsecon us usec usecs usecond useconds"),
+    MILLISECOND(0, 0, 1000, "millisecon ms msec msecs msecond mseconds"),
     SECOND(0, 0, DateTimes.SECOND_MICROS, "second seconds s sec secs"),
     MINUTE(0, 0, DateTimes.MINUTE_MICROS, "minute minutes m min mins"),
     HOUR(0, 0, DateTimes.HOUR_MICROS, "hour hours h hr hrs"),
@@ -34,7 +34,11 @@ public enum CalendarUnit {
 
     public static Optional<CalendarUnit> find(String name) {
         if (name.contains(" ")) return Optional.empty();
-        String word = " " + name.toLowerCase(Locale.ROOT) + " ";
+        String word =
+                " "
+                        + name.toLowerCase(Locale.ROOT)
+                                .replaceFirst("^(microsecon|millisecon|millennium).*", "$1")
+                        + " ";
         return Arrays.stream(values()).filter(unit -> unit.spellings.contains(word)).findFirst();
     }
 

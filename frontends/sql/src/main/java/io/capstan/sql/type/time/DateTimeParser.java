@@ -1,285 +1,315 @@
 package io.capstan.sql.type.time;
 
-import static io.capstan.sql.type.time.DateTimes.HOUR_MICROS;
-import static io.capstan.sql.type.time.DateTimes.MINUTE_MICROS;
+import static io.capstan.sql.type.time.DateTimeParts.DATE;
+import static io.capstan.sql.type.time.DateTimeParts.DAY;
+import static io.capstan.sql.type.time.DateTimeParts.HOUR;
+import static io.capstan.sql.type.time.DateTimeParts.MONTH;
+import static io.capstan.sql.type.time.DateTimeParts.SUMMER_TIME;
+import static io.capstan.sql.type.time.DateTimeParts.TIME;
+import static io.capstan.sql.type.time.DateTimeParts.ZONE;
+import static io.capstan.sql.type.time.DateTimes.DAY_MICROS;
 import static io.capstan.sql.type.time.DateTimes.SECOND_MICROS;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import java.time.DateTimeException;
-import java.time.LocalDate;
+import io.capstan.sql.type.time.DateTimeToken.Kind;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.function.LongFunction;
+import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a date, a time and a zone from one text, in any order: ISO 8601, `1/8/1999` (month first),
-/// `Jan 8, 1999 4:05 pm PST`, `1999.008` (day of the year), `J2451187` (Julian day), and words such
-/// as `today`. Each type takes the parts that it needs.
+/// Reads a date, a time and a zone from one text, in any order: ISO 8601, `1/8/1999` (in the order
+/// of `DateStyle`), `Jan 8, 1999 4:05 pm PST`, `1999.008` (day of the year), `J2451187` (Julian
+/// day), and words such as `today`. Each type takes the parts that it needs. An object reads once.
+///
+/// PostgreSQL's manual, B.1.
 public final class DateTimeParser {
-    private static final int MAX_LENGTH = 128;
+    private static final int MAX_LENGTH = 150;
     private static final int MAX_OFFSET_HOURS = 15;
-    private static final Pattern TOKEN =
-            Pattern.compile(
-                    "[\\s,;_\"'()\\[\\]{}]*+(?:"
-                            + String.join(
-                                    "|",
-                                    "(?<date>(?:\\d++(?<mark>[-/.])(?:\\d++|[a-z]++)\\k<mark>\\d++"
-                                            + "|[a-z]++(?<monthMark>[-/.])\\d++\\k<monthMark>\\d++"
-                                            + "|\\d{4}[-/]\\d{3}(?!\\d))):?",
-                                    "(?:t ?)?(?<hour>\\d++):(?<minute>\\d*+)(?::(?<second>\\d*+))?(?<secondFraction>\\.\\d*+)?",
-                                    "(?<prefix>t|j|jd|julian)? ?(?<number>\\d++)(?<fraction>\\.\\d++)?",
-                                    "(?<offset>[+-] ?\\d[\\d:]*+)",
-                                    "(?<word>[a-z]{3}\\d[a-z]dt|(?:gmt|utc)\\d++|-?[a-z]++(?:[/+\\-][\\w/+\\-:]++)?)",
-                                    "$")
-                            + ")");
 
-    private final String text;
-    private final String typeName;
+    private final List<DateTimeToken> tokens;
+    private final DateTimeParts parts;
     private final ZoneId sessionZone;
     private final LongSupplier nowUnixMicros;
-    private final List<String> dateNumbers = new ArrayList<>();
-    private int namedMonth;
-    private boolean beforeChrist;
-    private @Nullable Long namedDate;
-    private @Nullable Long time;
-    private @Nullable LongFunction<ZoneId> zoneForLocal;
+
+    /// Whether a time is wanted, so that digits are rather a time than a date.
+    private boolean wantsTime;
+
+    /// A word such as `y` or `t` that says what the next number is; else empty.
+    private String label = "";
+
+    private @Nullable Long special;
+    private @Nullable ZoneId zone;
+    private @Nullable String zoneName;
+    private boolean isRegion;
+    private boolean addsHour;
 
     public DateTimeParser(
-            String text, String typeName, ZoneId sessionZone, LongSupplier nowUnixMicros) {
-        this.text = text;
-        this.typeName = typeName;
+            String text,
+            String typeName,
+            DateStyle.Order order,
+            ZoneId sessionZone,
+            LongSupplier nowUnixMicros) {
         this.sessionZone = sessionZone;
         this.nowUnixMicros = nowUnixMicros;
-        String tokens = text.strip().toLowerCase(Locale.ROOT);
-        if (tokens.length() > MAX_LENGTH) throw invalid();
-        Matcher token = TOKEN.matcher(tokens);
-        for (int at = 0; at < tokens.length(); at = token.end()) {
-            if (!token.region(at, tokens.length()).lookingAt()) throw invalid();
-            read(token);
-        }
+        parts = new DateTimeParts(text, typeName, order);
+        tokens = text.strip().length() > MAX_LENGTH ? List.of() : DateTimeToken.split(text);
     }
 
     public long date() {
-        if (namedDate != null && dateNumbers.isEmpty()) return namedDate;
-        if (namedDate == null && hasDayOfYear()) return dayOfYear();
-        if (namedMonth == 0 && startsWithImpossibleMonth()) throw overflow();
-        if (namedDate != null || dateNumbers.size() != (namedMonth == 0 ? 3 : 2)) throw invalid();
-        var numbers = new ArrayList<>(dateNumbers);
-        int year =
-                year(
-                        numbers.getFirst().length() > 2
-                                ? numbers.removeFirst()
-                                : numbers.removeLast());
-        int month = namedMonth == 0 ? integer(numbers.getFirst()) : namedMonth;
-        try {
-            return DateTimes.checkDate(
-                    DateTimes.date(LocalDate.of(year, month, integer(numbers.getLast()))));
-        } catch (DateTimeException _) {
-            throw overflow();
-        }
+        readAll();
+        if (special != null) return DateTimes.dateOf(special);
+        long date = parts.date();
+        return inRange("date", () -> DateTimes.checkDate(date));
     }
 
     public long time() {
-        if (time == null) throw invalid();
-        if (!dateNumbers.isEmpty()) DateTimes.checkDate(date());
-        return time;
+        wantsTime = true;
+        readAll();
+        parts.checkTime();
+        boolean needsDate =
+                parts.hasAny(DATE)
+                        ? !parts.has(ZONE)
+                        : isRegion && !Objects.requireNonNull(zone).getRules().isFixedOffset();
+        if (!parts.has(TIME) || (needsDate && !parts.has(DATE))) throw parts.invalid();
+        return parts.time();
     }
 
     public ZonedTime zonedTime() {
-        long local = DateTimes.timestamp(hasDate() ? date() : today(), time());
-        ZoneId zone = zoneForLocal == null ? sessionZone : zoneForLocal.apply(local);
-        return new ZonedTime(
-                time(), (int) ((local - DateTimes.toInstant(local, zone)) / SECOND_MICROS));
+        long time = time();
+        long local = DateTimes.timestamp(parts.has(DATE) ? parts.date() : today(), time);
+        return new ZonedTime(time, offsetSeconds(local));
     }
 
     public long timestamp() {
-        return DateTimes.timestamp(date(), time == null ? 0 : time);
+        return timestamp(false);
     }
 
     public long instant() {
-        long local = timestamp();
-        return DateTimes.toInstant(
-                local, zoneForLocal == null ? sessionZone : zoneForLocal.apply(local));
+        return timestamp(true);
     }
 
-    private boolean hasDayOfYear() {
-        return namedMonth == 0
-                && dateNumbers.size() == 2
-                && dateNumbers.getFirst().length() > 2
-                && dateNumbers.getLast().length() == 3;
+    private long timestamp(boolean zoned) {
+        readAll();
+        if (special != null) return special;
+        // Just outside the range, the zone can still bring it back.
+        long date =
+                Math.clamp(
+                        parts.date(), DateTimes.FIRST_DATE - 2, DateTimes.LAST_TIMESTAMP_DATE + 2);
+        long local = date * DAY_MICROS + parts.time();
+        return inRange(
+                "timestamp",
+                () ->
+                        DateTimes.checkTimestamp(
+                                zoned ? local - offsetSeconds(local) * SECOND_MICROS : local));
     }
 
-    private long dayOfYear() {
-        int day = integer(dateNumbers.getLast());
-        if (day < 1 || day > 366) throw invalid();
-        return DateTimes.checkDate(DateTimes.date(year(dateNumbers.getFirst()), 1, 1) + day - 1);
-    }
-
-    private boolean hasDate() {
-        return namedDate != null
-                || hasDayOfYear()
-                || dateNumbers.size() == (namedMonth == 0 ? 3 : 2);
-    }
-
-    private boolean startsWithImpossibleMonth() {
-        if (dateNumbers.isEmpty() || dateNumbers.getFirst().length() > 2) return false;
-        int month = integer(dateNumbers.getFirst());
-        return month < 1 || month > 12;
-    }
-
-    private void read(Matcher token) {
-        if (token.group("date") != null) readDate(token.group("date"));
-        else if (token.group("hour") != null) readTime(token);
-        else if (token.group("number") != null) {
-            String fraction = Objects.requireNonNullElse(token.group("fraction"), "");
-            if (Objects.toString(token.group("prefix")).startsWith("j"))
-                readJulianDay(token.group("number"), fraction);
-            else readNumber(token.group("number"), fraction);
-        } else if (token.group("offset") != null) readOffset(token.group("offset"));
-        else if (token.group("word") != null) readWord(token.group("word"));
-    }
-
-    /// Two numbers are hours and minutes, but with a fraction they are minutes and seconds.
-    private void readTime(Matcher token) {
-        String minute = "0" + token.group("minute");
-        String fraction = Objects.requireNonNullElse(token.group("secondFraction"), "");
-        if (token.group("second") != null)
-            setTime(token.group("hour"), minute, "0" + token.group("second") + fraction);
-        else if (fraction.isEmpty()) setTime(token.group("hour"), minute, "0");
-        else setTime("0", token.group("hour"), minute + fraction);
-    }
-
-    private void readJulianDay(String digits, String fraction) {
-        if (hasDate()) throw invalid();
-        namedDate = DateTimes.checkDate(DateTimes.FIRST_DATE + integer(digits));
-        if (!fraction.isEmpty())
-            time = (long) (Double.parseDouble(fraction) * DateTimes.DAY_MICROS);
-    }
-
-    private void readDate(String date) {
-        for (String part : date.replace('/', '-').replace('.', '-').split("-", -1)) {
-            if (Character.isDigit(part.charAt(0))) dateNumbers.add(part);
-            else if (!readMonth(part)) throw invalid();
+    private long inRange(String typeName, LongSupplier value) {
+        try {
+            return value.getAsLong();
+        } catch (SqlException _) {
+            throw parts.error(SqlState.DATETIME_FIELD_OVERFLOW, typeName + " out of range");
         }
     }
 
-    /// Digits without separators are a time, a whole date or one part of a date.
-    private void readNumber(String digits, String fraction) {
-        int length = digits.length();
-        if ((hasDate() || typeName.equals("time")) && (length == 4 || length == 6))
-            setTime(
-                    digits.substring(0, 2),
-                    digits.substring(2, 4),
-                    "0" + digits.substring(4) + fraction);
-        else if (!fraction.isEmpty()) {
-            dateNumbers.addAll(List.of(digits, fraction.substring(1)));
-            if (!hasDayOfYear()) throw invalid();
-        } else if (dateNumbers.isEmpty() && length == 6)
-            dateNumbers.addAll(
-                    List.of(digits.substring(2, 4), digits.substring(4), digits.substring(0, 2)));
-        else if (dateNumbers.isEmpty() && length > 6)
-            dateNumbers.addAll(
-                    List.of(
-                            digits.substring(0, length - 4),
-                            digits.substring(length - 4, length - 2),
-                            digits.substring(length - 2)));
-        else dateNumbers.add(digits);
+    private int offsetSeconds(long local) {
+        ZoneId chosen =
+                zoneName != null
+                        ? TimeZones.forLocal(zoneName, local)
+                        : Objects.requireNonNullElse(zone, sessionZone);
+        return DateTimes.localOffsetSeconds(local, chosen) + (addsHour ? 3600 : 0);
+    }
+
+    private void readAll() {
+        for (int i = 0; i < tokens.size(); i++) {
+            String token = tokens.get(i).text();
+            switch (tokens.get(i).kind()) {
+                case DATE -> readDateOrZone(token, i);
+                case TIME -> {
+                    takeTimeLabel();
+                    parts.readTime(token);
+                }
+                case SIGNED -> readOffset(token);
+                case NUMBER -> readNumber(token, i);
+                case WORD -> readWord(token, i);
+            }
+        }
+        parts.finish();
+        if (addsHour && (isRegion || !(zone instanceof ZoneOffset))) throw parts.invalid();
+    }
+
+    private void readDateOrZone(String token, int index) {
+        boolean isDate =
+                wantsTime
+                        ? index == 0
+                                && tokens.size() > 1
+                                && (tokens.getLast().kind() == Kind.DATE
+                                        || tokens.get(1).kind() == Kind.TIME)
+                        : label.isEmpty() && !parts.has(MONTH | DAY);
+        int minus = token.indexOf('-');
+        if (isDate) parts.readDate(token);
+        else if (label.isEmpty() && !DateTimeToken.isDigit(token.charAt(0)))
+            setRegion(TimeZones.named(token));
+        else if (minus < 0 || parts.has(TIME)) throw parts.invalid();
+        else {
+            readOffset(token.substring(minus));
+            if (label.startsWith("j")) readLabelled(token.substring(0, minus) + ".0");
+            else if (takeTimeLabel() || wantsTime) parts.readCompactTime(token.substring(0, minus));
+            else parts.readCompact(token.substring(0, minus));
+        }
+    }
+
+    private boolean takeTimeLabel() {
+        if (label.isEmpty()) return false;
+        if (!label.equals("t")) throw parts.invalid();
+        label = "";
+        return true;
+    }
+
+    private void readNumber(String digits, int index) {
+        int point = digits.indexOf('.');
+        if (!label.isEmpty()) readLabelled(digits);
+        else if (point >= 0
+                && (wantsTime
+                        ? index == 0 && tokens.getLast().kind() == Kind.DATE
+                        : !parts.hasAny(DATE))) parts.readDate(digits);
+        else if (wantsTime) parts.readCompactTime(digits);
+        else if (point > 2 || (digits.length() >= 6 && !(parts.hasAny(DATE) && parts.hasAny(TIME))))
+            parts.readCompact(digits);
+        else parts.readNumber(digits);
+    }
+
+    private void readLabelled(String digits) {
+        String meaning = label.equals("m") && parts.has(MONTH | HOUR) ? "mm" : label;
+        label = "";
+        switch (meaning) {
+            case "y" -> parts.year = claimed(DateTimeParts.YEAR, digits);
+            case "m" -> parts.month = claimed(MONTH, digits);
+            case "d" -> parts.day = claimed(DAY, digits);
+            case "h" -> parts.hour = claimed(HOUR, digits);
+            case "mm" -> parts.minute = claimed(DateTimeParts.MINUTE, digits);
+            case "s" -> {
+                parts.claim(DateTimeParts.SECOND);
+                parts.secondMicros = parts.micros(digits);
+            }
+            case "t" -> parts.readCompactTime(digits);
+            case "j", "jd", "julian" -> {
+                parts.setDate(DateTimes.FIRST_DATE + parts.integer(digits.split("\\.", -1)[0]));
+                if (digits.contains("."))
+                    parts.setTime((long) (parts.fraction(digits) * DAY_MICROS));
+            }
+            default -> throw parts.invalid();
+        }
+    }
+
+    private int claimed(int part, String digits) {
+        parts.claim(part);
+        return parts.integer(digits);
     }
 
     private void readOffset(String offset) {
-        String digits = offset.substring(1).strip();
-        String[] parts = (digits + ":0:0").split(":", -1);
-        boolean compact = !digits.contains(":") && digits.length() > 2;
-        int hours = compact ? integer(digits) / 100 : integer(parts[0]);
-        int minutes = compact ? integer(digits) % 100 : integer("0" + parts[1]);
-        int seconds = integer("0" + parts[2]);
+        String digits = offset.substring(1).replaceFirst("[.-].*", "");
+        String[] numbers = (digits + ":0:0").split(":", -1);
+        boolean compact =
+                !digits.contains(":")
+                        && digits.length() == offset.length() - 1
+                        && digits.length() > 2;
+        double first = Double.parseDouble("0" + numbers[0].replaceAll("\\D", ""));
+        int hours = (int) (compact ? first / 100 : first);
+        int minutes =
+                (int)
+                        (compact
+                                ? first % 100
+                                : Double.parseDouble("0" + numbers[1].replaceAll("\\D", "")));
+        int seconds = (int) Double.parseDouble("0" + numbers[2].replaceAll("\\D", ""));
         if (hours > MAX_OFFSET_HOURS || minutes > 59 || seconds > 59)
-            throw new SqlException(
+            throw parts.error(
                     SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
-                    "time zone displacement out of range: \"" + text + "\"");
+                    "time zone displacement out of range");
+        if (!offset.matches("[+-]\\d+(:\\d*){0,2}")) throw parts.invalid();
         setZone(
                 ZoneOffset.ofTotalSeconds(
                         (offset.startsWith("-") ? -1 : 1)
                                 * (hours * 3600 + minutes * 60 + seconds)));
     }
 
-    private void readWord(String word) {
+    private void readWord(String word, int index) {
         switch (word) {
-            case "infinity" -> namedDate = DateTimes.INFINITY;
-            case "-infinity" -> namedDate = DateTimes.MINUS_INFINITY;
-            case "epoch" -> setInstant(DateTimes.fromUnixMicros(0), ZoneOffset.UTC);
-            case "now" -> setInstant(now(), sessionZone);
-            case "today" -> namedDate = today();
-            case "tomorrow" -> namedDate = today() + 1;
-            case "yesterday" -> namedDate = today() - 1;
-            case "allballs" -> time = 0L;
-            case "am" -> setHalfOfDay(0);
-            case "pm" -> setHalfOfDay(12 * HOUR_MICROS);
-            case "bc" -> beforeChrist = true;
-            case "dst" -> addSummerTime();
-            case "ad", "at", "on", "weds" -> {}
-            default -> {
-                if (readMonth(word) || CalendarNames.numberOf(word, CalendarNames.WEEKDAYS) != 0)
-                    return;
-                if (word.contains("/")) setZone(TimeZones.named(word));
-                else if (TimeZones.find(word).isEmpty()) throw invalid();
-                else setZoneForLocal(local -> TimeZones.forLocal(word, local));
+            case "infinity" -> setSpecial(DateTimes.INFINITY);
+            case "-infinity" -> setSpecial(DateTimes.MINUS_INFINITY);
+            case "epoch" -> setSpecial(DateTimes.fromUnixMicros(0));
+            case "now" -> setNow();
+            case "today" -> forDates().setDate(today());
+            case "tomorrow" -> forDates().setDate(today() + 1);
+            case "yesterday" -> forDates().setDate(today() - 1);
+            case "allballs" -> {
+                parts.setTime(0);
+                setZone(ZoneOffset.UTC);
             }
+            case "am", "pm" ->
+                    parts.afternoon = claimed(DateTimeParts.HALF_OF_DAY, word.equals("pm"));
+            case "ad", "bc" -> parts.beforeChrist = claimed(DateTimeParts.ERA, word.equals("bc"));
+            case "dst" -> addsHour = claimed(SUMMER_TIME, true);
+            case "at", "on" -> {}
+            case "y", "m", "d", "h", "mm", "s", "j", "jd", "julian" -> label = word;
+            case "t" -> {
+                boolean timeFollows =
+                        index + 1 < tokens.size()
+                                && DateTimeToken.isDigit(tokens.get(index + 1).text().charAt(0));
+                if (!timeFollows || !(wantsTime || parts.has(DATE))) throw parts.invalid();
+                label = word;
+            }
+            default -> readName(word);
         }
     }
 
-    private boolean readMonth(String word) {
-        if (namedMonth != 0) return false;
-        namedMonth = CalendarNames.numberOf(word, CalendarNames.MONTHS);
-        return namedMonth != 0;
+    private boolean claimed(int part, boolean value) {
+        parts.claim(part);
+        return value;
     }
 
-    private void setTime(String hour, String minute, String second) {
-        if (time != null) throw invalid();
-        double seconds = Double.parseDouble(second);
-        if (integer(minute) > 59 || seconds >= 61) throw overflow();
-        time =
-                integer(hour) * HOUR_MICROS
-                        + integer(minute) * MINUTE_MICROS
-                        + (long) Math.rint(seconds * SECOND_MICROS);
-        if (time > DateTimes.DAY_MICROS) throw overflow();
+    private void readName(String word) {
+        Optional<ZoneId> abbreviated = ZoneAbbreviations.find(word);
+        if (abbreviated.isPresent()) {
+            if (ZoneAbbreviations.isSummerTime(word)) parts.claim(SUMMER_TIME);
+            setZone(abbreviated.get());
+            zoneName = word;
+        } else if (CalendarNames.numberOf(word, CalendarNames.MONTHS) != 0)
+            forDates().setMonthByName(CalendarNames.numberOf(word, CalendarNames.MONTHS));
+        else if (CalendarNames.numberOf(word, CalendarNames.WEEKDAYS) != 0)
+            forDates().claim(DateTimeParts.WEEKDAY);
+        else setRegion(TimeZones.find(word).orElseThrow(parts::invalid));
     }
 
-    private void setHalfOfDay(long start) {
-        if (time == null) throw invalid();
-        if (time / HOUR_MICROS > 12) throw overflow();
-        time = start + time % (12 * HOUR_MICROS);
+    private DateTimeParts forDates() {
+        if (wantsTime) throw parts.invalid();
+        return parts;
     }
 
-    private void setInstant(long instant, ZoneId seenFrom) {
-        long local = DateTimes.toLocal(instant, seenFrom);
-        namedDate = DateTimes.dateOf(local);
-        time = DateTimes.timeOf(local);
-        setZone(ZoneOffset.ofTotalSeconds(DateTimes.offsetSeconds(instant, seenFrom)));
+    private void setSpecial(long timestamp) {
+        forDates().claim(DateTimeParts.SPECIAL);
+        special = timestamp;
     }
 
-    private void addSummerTime() {
-        if (zoneForLocal == null
-                || !(zoneForLocal.apply(0) instanceof ZoneOffset standard)
-                || standard.getTotalSeconds() > MAX_OFFSET_HOURS * 3600) throw invalid();
-        zoneForLocal = _ -> ZoneOffset.ofTotalSeconds(standard.getTotalSeconds() + 3600);
+    private void setNow() {
+        long local = DateTimes.toLocal(now(), sessionZone);
+        parts.setTime(DateTimes.timeOf(local));
+        if (wantsTime) return;
+        parts.setDate(DateTimes.dateOf(local));
+        setZone(ZoneOffset.ofTotalSeconds(DateTimes.offsetSeconds(now(), sessionZone)));
     }
 
-    private void setZone(ZoneId zone) {
-        setZoneForLocal(_ -> zone);
+    private void setRegion(ZoneId region) {
+        setZone(region);
+        isRegion = true;
     }
 
-    private void setZoneForLocal(LongFunction<ZoneId> found) {
-        if (zoneForLocal != null) throw invalid();
-        zoneForLocal = found;
+    private void setZone(ZoneId found) {
+        parts.claim(ZONE);
+        zone = found;
     }
 
     private long now() {
@@ -288,30 +318,5 @@ public final class DateTimeParser {
 
     private long today() {
         return DateTimes.dateOf(DateTimes.toLocal(now(), sessionZone));
-    }
-
-    private int year(String digits) {
-        int year = integer(digits);
-        if (digits.length() <= 2 && !beforeChrist) return year + (year < 70 ? 2000 : 1900);
-        if (year == 0) throw overflow();
-        return beforeChrist ? 1 - year : year;
-    }
-
-    private int integer(String digits) {
-        if (digits.isEmpty()) throw invalid();
-        if (digits.length() > 9) throw overflow();
-        return Integer.parseInt(digits);
-    }
-
-    private SqlException invalid() {
-        return new SqlException(
-                SqlState.INVALID_DATETIME_FORMAT,
-                "invalid input syntax for type " + typeName + ": \"" + text + "\"");
-    }
-
-    private SqlException overflow() {
-        return new SqlException(
-                SqlState.DATETIME_FIELD_OVERFLOW,
-                "date/time field value out of range: \"" + text + "\"");
     }
 }

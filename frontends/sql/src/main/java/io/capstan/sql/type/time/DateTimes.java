@@ -117,13 +117,17 @@ public final class DateTimes {
 
     /// A local time that a change of the clocks skips or repeats gives the later instant.
     public static long toInstant(long local, ZoneId zone) {
+        return plusMicros(local, -localOffsetSeconds(local, zone) * SECOND_MICROS);
+    }
+
+    static int localOffsetSeconds(long local, ZoneId zone) {
         var dateTime = LocalDateTime.ofInstant(javaInstant(local), ZoneOffset.UTC);
         var change = zone.getRules().getTransition(dateTime);
         ZoneOffset offset =
                 change != null && change.isOverlap()
                         ? change.getOffsetAfter()
                         : zone.getRules().getOffset(dateTime);
-        return plusMicros(local, -offset.getTotalSeconds() * SECOND_MICROS);
+        return offset.getTotalSeconds();
     }
 
     /// Rounds to this many digits after the seconds' point.

@@ -3,12 +3,13 @@ package io.capstan.sql.type.time;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,28 +19,19 @@ import org.jspecify.annotations.Nullable;
 public final class IntervalParser {
     private static final int MAX_LENGTH = 256;
     private static final String NUMBER = "(?:\\d++\\.?\\d*+|\\.\\d++)";
-    private static final Pattern ISO_PART = Pattern.compile("(-?" + NUMBER + ")([YMWDHS])");
+    private static final Pattern ISO_PART =
+            Pattern.compile("(-?" + NUMBER + "(?:[eE][+-]?\\d{1,3})?)([YMWDHS])");
     private static final Pattern POSITIONAL_DATE = positional(4, "-");
     private static final Pattern POSITIONAL_TIME = positional(2, ":");
-    private static final Pattern PART =
-            Pattern.compile(
-                    "[\\s,@]*+(?<sign>[+-]?)\\s*+(?:"
-                            + "(?<first>\\d++):(?<second>"
-                            + NUMBER
-                            + ")(?::(?<third>"
-                            + NUMBER
-                            + "))?"
-                            + "|(?<years>\\d++)-(?<months>\\d++)(?!-)"
-                            + "|(?<amount>"
-                            + NUMBER
-                            + ")\\s*+(?<unit>[a-z]*+))");
-    private static final Pattern TIME_FOLLOWS = Pattern.compile("[+-]?\\d++(?::|[.\\d]*+\\s*+h)");
-
-    private static final Pattern AGO = Pattern.compile("(?<=\\s)ago(?![a-z])");
+    private static final Pattern TIME =
+            Pattern.compile("([+-]?)(\\d++):(\\d*+(?:\\.\\d*+)?)(?::(\\d*+(?:\\.\\d*+)?))?");
+    private static final Pattern AMOUNT =
+            Pattern.compile("([+-]?)(?:(\\d++)-(\\d*+)|(" + NUMBER + "))");
 
     private final String text;
     private final IntervalFields fields;
     private final Set<CalendarUnit> seen = new TreeSet<>();
+    private long years;
     private long months;
     private long days;
     private long micros;
@@ -49,11 +41,13 @@ public final class IntervalParser {
         this.fields = fields;
     }
 
-    public static Interval parse(String text, IntervalFields fields) {
+    /// The style matters only for a leading minus, which the SQL standard applies to all parts.
+    public static Interval parse(
+            String text, IntervalFields fields, Supplier<IntervalStyle> style) {
         var parser = new IntervalParser(text, fields);
         if (text.length() > MAX_LENGTH) throw parser.invalid();
         try {
-            return text.startsWith("P") ? parser.iso() : parser.traditional();
+            return text.startsWith("P") ? parser.iso() : parser.traditional(style);
         } catch (ArithmeticException _) {
             throw parser.overflow();
         }
@@ -110,33 +104,71 @@ public final class IntervalParser {
                 });
     }
 
-    private Interval traditional() {
-        String words = text.strip().toLowerCase(Locale.ROOT);
-        String parts = AGO.matcher(words).replaceFirst("").strip();
-        boolean ago = !parts.equals(words);
-        forEach(PART, parts, part -> addPart(part, parts.substring(part.end())));
-        return ago ? result().negate() : result();
-    }
-
-    private void addPart(Matcher part, String rest) {
-        String sign = part.group("sign");
-        if (part.group("first") != null) {
-            addTime(sign, part.group("first"), part.group("second"), part.group("third"));
-        } else if (part.group("years") != null) {
-            add(sign + part.group("years"), CalendarUnit.YEAR);
-            add(sign + below(12, part.group("months")), CalendarUnit.MONTH);
-        } else {
-            add(
-                    sign + part.group("amount"),
-                    part.group("unit").isEmpty() ? impliedUnit(rest) : unit(part.group("unit")));
+    /// Reads from right to left, so that a unit is known before its number.
+    private Interval traditional(Supplier<IntervalStyle> style) {
+        List<DateTimeToken> tokens = DateTimeToken.split(text);
+        boolean allNegative =
+                tokens.size() > 1
+                        && tokens.getFirst().text().startsWith("-")
+                        && tokens.stream()
+                                .skip(1)
+                                .noneMatch(token -> token.kind() == DateTimeToken.Kind.SIGNED)
+                        && tokens.stream()
+                                .skip(1)
+                                .anyMatch(token -> token.kind() != DateTimeToken.Kind.WORD)
+                        && style.get() == IntervalStyle.SQL_STANDARD;
+        CalendarUnit unit = fields.smallestUnit;
+        boolean ago = false;
+        for (DateTimeToken token : tokens.reversed()) {
+            ago |= token.text().equals("ago");
+            if (token.kind() == DateTimeToken.Kind.WORD)
+                unit = token.text().equals("ago") ? null : unit(token.text());
+            else
+                unit =
+                        addPart(
+                                (allNegative && !token.text().startsWith("-") ? "-" : "")
+                                        + token.text(),
+                                unit);
         }
+        if (!ago) return result();
+        years = Math.negateExact((int) years);
+        months = Math.negateExact((int) months);
+        days = Math.negateExact((int) days);
+        micros = Math.negateExact(micros);
+        return result();
     }
 
-    private CalendarUnit impliedUnit(String rest) {
-        if (rest.isEmpty()) return fields.smallestUnit;
-        if (fields.smallestUnit == CalendarUnit.HOUR || TIME_FOLLOWS.matcher(rest).lookingAt())
+    /// Returns the unit of a bare number before the part.
+    private CalendarUnit addPart(String part, @Nullable CalendarUnit unit) {
+        Matcher time = TIME.matcher(part);
+        if (time.matches()) {
+            addTime(
+                    time.group(1),
+                    time.group(2),
+                    "0" + time.group(3),
+                    time.group(4) == null ? null : "0" + time.group(4));
             return CalendarUnit.DAY;
-        throw invalid();
+        }
+        Matcher amount = AMOUNT.matcher(part);
+        if (!amount.matches()) throw invalid();
+        if (amount.group(2) != null) {
+            BigInteger count =
+                    new BigInteger(amount.group(2))
+                            .multiply(BigInteger.valueOf(12))
+                            .add(new BigInteger(below(12, "0" + amount.group(3))));
+            add(amount.group(1) + count, CalendarUnit.MONTH);
+            return CalendarUnit.MONTH;
+        }
+        if (unit == null) throw invalid();
+        if (unit == CalendarUnit.SECOND
+                && new BigDecimal(part).remainder(BigDecimal.ONE).signum() != 0) claimFractions();
+        add(part, unit);
+        return unit == CalendarUnit.HOUR ? CalendarUnit.DAY : unit;
+    }
+
+    private void claimFractions() {
+        if (!seen.add(CalendarUnit.MILLISECOND) || !seen.add(CalendarUnit.MICROSECOND))
+            throw invalid();
     }
 
     private void addTime(String sign, String first, String second, @Nullable String third) {
@@ -144,6 +176,8 @@ public final class IntervalParser {
             addTime(sign, "0", first, second);
             return;
         }
+        if (second.contains(".")) throw invalid();
+        claimFractions();
         add(sign + first, CalendarUnit.HOUR);
         add(sign + below(60, second), CalendarUnit.MINUTE);
         add(third == null ? "0" : sign + below(61, third), CalendarUnit.SECOND);
@@ -151,8 +185,15 @@ public final class IntervalParser {
 
     /// A fraction of a year is rounded to months; other fractions pass down to the smaller parts.
     private void add(String number, CalendarUnit unit) {
-        if (!seen.add(unit)) throw invalid();
+        if (!seen.add(unit) && !text.startsWith("P")) throw invalid();
         var amount = new BigDecimal(number);
+        if (unit.length().months() >= 12) {
+            BigDecimal whole = amount.setScale(0, RoundingMode.DOWN);
+            years =
+                    Math.addExact(
+                            (int) years, times(whole, unit.length().months() / 12).intValueExact());
+            amount = amount.subtract(whole);
+        }
         BigDecimal newMonths = times(amount, unit.length().months());
         if (unit != CalendarUnit.MONTH) newMonths = newMonths.setScale(0, RoundingMode.HALF_EVEN);
         BigDecimal newDays =
@@ -161,8 +202,8 @@ public final class IntervalParser {
         BigDecimal newMicros =
                 times(amount, unit.length().micros())
                         .add(times(newDays.remainder(BigDecimal.ONE), DateTimes.DAY_MICROS));
-        months += newMonths.toBigInteger().intValueExact();
-        days += newDays.toBigInteger().intValueExact();
+        months = Math.addExact((int) months, newMonths.toBigInteger().intValueExact());
+        days = Math.addExact((int) days, newDays.toBigInteger().intValueExact());
         micros =
                 Math.addExact(
                         micros, newMicros.setScale(0, RoundingMode.HALF_EVEN).longValueExact());
@@ -182,7 +223,7 @@ public final class IntervalParser {
 
     private Interval result() {
         if (seen.isEmpty()) throw invalid();
-        return Interval.of(months, days, micros);
+        return Interval.of(years * 12 + months, days, micros);
     }
 
     private CalendarUnit unit(String name) {

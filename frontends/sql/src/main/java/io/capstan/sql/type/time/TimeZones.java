@@ -25,6 +25,10 @@ public final class TimeZones {
 
     private TimeZones() {}
 
+    public static List<String> regions() {
+        return REGIONS.stream().filter(name -> !name.startsWith("SystemV/")).toList();
+    }
+
     /// Reads the setting `TimeZone`, where a plain number counts hours east of Greenwich.
     public static ZoneId parse(String setting) {
         Optional<ZoneId> zone =

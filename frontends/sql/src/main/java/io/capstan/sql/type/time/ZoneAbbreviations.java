@@ -1,6 +1,9 @@
 package io.capstan.sql.type.time;
 
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +13,7 @@ import java.util.TreeMap;
 
 /// The abbreviations of time zones, with the meanings that PostgreSQL gives them by default: `IST`
 /// is Israel's, and `CST` is America's.
-final class ZoneAbbreviations {
+public final class ZoneAbbreviations {
     /// Each line has an offset, or a region if the offset has changed over the years, and its
     /// names.
     private static final String TABLE =
@@ -91,7 +94,47 @@ final class ZoneAbbreviations {
 
     private static final Map<String, String> ZONES = index();
 
+    private static final List<String> SUMMER_TIMES =
+            words(
+                    "acdt acsst adt aedt aesst akdt almst awsst azost bdst brst bst cadt cdt cest cetdst chadt clst edt eest"
+                            + " eetdst egst fjst fnst idt kdt kgst mdt mest mesz metdst msd must ndt nzdt pdt pkst pmdt pyst sadt ulast uyst uzst wadt wdt wetdst wgst yekst");
+
+    /// Those that the zone database prints, with the hours east that the ambiguous ones have there.
+    /// Other zones print their offset.
+    private static final List<String> PRINTED =
+            words(
+                    "ACDT ACST ADT-3 AEDT AEST AKDT AKST AST-4 AWST BST1 CAT CDT CEST CET CST ChST EAT EDT EEST EET EST GMT HDT"
+                            + " HKT HST IDT IST JST KST MDT MSD MSK MST NDT NST NZDT NZST PDT PKT PST SAST SST-11 UTC WAT WEST WET WIB WIT WITA");
+
     private ZoneAbbreviations() {}
+
+    public static List<String> names() {
+        return List.copyOf(ZONES.keySet());
+    }
+
+    /// Whether this abbreviation of a fixed offset, in lower case, is one of summer time.
+    public static boolean isSummerTime(String name) {
+        return SUMMER_TIMES.contains(name);
+    }
+
+    /// What the zone's time is called at the instant.
+    public static String at(long instant, ZoneId zone) {
+        int seconds = DateTimes.offsetSeconds(instant, zone);
+        if (zone instanceof ZoneOffset)
+            return seconds == 0 ? "UTC" : DateTimeText.offset(seconds, false);
+        Instant moment = DateTimes.javaInstant(instant);
+        if (!zone.getRules().isFixedOffset()
+                && zone.getRules().previousTransition(moment.plusSeconds(1)) == null
+                && seconds % 900 != 0) return "LMT";
+        String name = DateTimeFormatter.ofPattern("zzz", Locale.US).format(moment.atZone(zone));
+        return PRINTED.contains(name) || PRINTED.contains(name + seconds / 3600)
+                ? name
+                : DateTimeText.offset(seconds, false).replace(":", "");
+    }
+
+    private static List<String> words(String text) {
+        return List.of(text.split(" ", -1));
+    }
 
     static Optional<ZoneId> find(String name) {
         return Optional.ofNullable(ZONES.get(name.toLowerCase(Locale.ROOT))).map(ZoneId::of);
