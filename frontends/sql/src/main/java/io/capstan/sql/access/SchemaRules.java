@@ -114,7 +114,8 @@ record SchemaRules(GrantNames before) {
         return names.stream()
                 .flatMap(name ->
                         switch (kind) {
-                            case TABLE, INDEX, VIEW, SEQUENCE -> before.ofExisting(name).stream();
+                            case TABLE, INDEX, VIEW, MATERIALIZED_VIEW, SEQUENCE ->
+                                    before.ofExisting(name).stream();
                             case SCHEMA -> Stream.of(before.ofSchema(name.name()));
                             case DATABASE -> Stream.of(GrantNames.allIn(name.name()));
                         })

@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.core.access.Privilege;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.plan.LogicalQuery;
@@ -30,6 +31,11 @@ final class LockingClauses {
         if (applying.isEmpty()) {
             return;
         }
+        if (table.table().isMaterializedView())
+            throw SqlErrors.of(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "cannot lock rows in materialized view \"%s\"",
+                    table.table().name());
         if (table.primaryKey().isEmpty()) {
             throw cannotLock(table.table());
         }

@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
@@ -11,6 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A view that shows some rows and columns of one relation, so that a write to it means a write to
 /// that relation. The rules are those of "Updatable Views" in PostgreSQL's CREATE VIEW.
@@ -70,11 +72,17 @@ public record UpdatableView(View view, Relation below, List<Origin> columns) {
         boolean single =
                 select.from().size() == 1
                         && select.from().getFirst() instanceof FromItem.Table
-                        && !(binder.scope().names().tables().getFirst().relation()
-                                instanceof VirtualTable);
+                        && takesWrites(binder.scope().names().tables().getFirst().relation());
         if (single && ((FromItem.Table) select.from().getFirst()).sample() != null)
             return containing("TABLESAMPLE");
         return single ? Optional.empty() : refused("do not select from a single table or view");
+    }
+
+    private static boolean takesWrites(@Nullable Relation relation) {
+        return relation instanceof View
+                || (relation instanceof BaseTable table
+                        && !(table instanceof VirtualTable)
+                        && !table.isMaterializedView());
     }
 
     /// For a view without a [#refusal].

@@ -200,8 +200,13 @@ final class CascadingDrop {
     }
 
     void removeViews(List<ViewDefinition> views, String cause) {
-        views.forEach(view -> dependents.add(new Dependent(describe(view), cause)));
-        removeRelations(views);
+        List<RelationDefinition> relations =
+                views.stream()
+                        .map(view ->
+                                (RelationDefinition) edit.catalog().entry(view.oid()).orElse(view))
+                        .toList();
+        relations.forEach(view -> dependents.add(new Dependent(describe(view), cause)));
+        removeRelations(relations);
     }
 
     private void removeReferences(int parentOid, Predicate<ForeignKey> affected, String cause) {

@@ -32,7 +32,7 @@ record Comments(SchemaEdit edit) {
                                     .orElseThrow(() -> CatalogNamespace.undefinedRelation(name))
                                     .index()
                                     .oid();
-                    case TABLE, VIEW, SEQUENCE -> {
+                    case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> {
                         RelationDefinition relation = edit.relation(name, false).orElseThrow();
                         SchemaEdit.requireKind(relation, name, comment.kind());
                         yield relation.oid();

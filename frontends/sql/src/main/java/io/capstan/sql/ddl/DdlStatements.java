@@ -4,6 +4,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -66,6 +67,8 @@ public final class DdlStatements {
             case Ddl.AlterSequence alter -> new SequenceChanges(edit).alter(alter);
             case Ddl.Rename rename -> new Renames(edit).rename(rename);
             case Ddl.Drop drop -> new DropStatement(edit, drop).run();
+            case MaterializedViewDdl.Create create ->
+                    selectedRows = new MaterializedViews(edit).create(create);
             case Ddl.Open open -> OpenStatements.run(open, edit);
             case Ddl.Reindex reindex -> new Reindexing(edit, reindex).run();
             case Ddl.Truncate truncate -> new Truncation(edit).run(truncate);

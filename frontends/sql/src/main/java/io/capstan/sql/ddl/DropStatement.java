@@ -17,7 +17,7 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
         var removal = new CascadingDrop(edit);
         List<QualifiedName> names = drop.names();
         switch (drop.kind()) {
-            case TABLE, VIEW, SEQUENCE ->
+            case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE ->
                     removal.removeRelations(
                             names.stream()
                                     .flatMap(name -> relation(name).stream())
@@ -82,6 +82,6 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
     }
 
     private String kindName() {
-        return drop.kind().name().toLowerCase(Locale.ROOT);
+        return drop.kind().toString().toLowerCase(Locale.ROOT);
     }
 }

@@ -34,7 +34,7 @@ record Indexes(SchemaEdit edit) {
     /// Empty if IF NOT EXISTS has found the name.
     Optional<SqlCatalog.TableIndex> create(Ddl.CreateIndex create) {
         refuseUnsupported(create);
-        TableDefinition table = edit.requireTable(create.table());
+        TableDefinition table = edit.requireStored(create.table());
         if (create.table().only()) edit.leaveChildrenOf(table.oid());
         if (create.concurrently() && table.isPartitioned())
             throw SqlErrors.of(

@@ -10,6 +10,7 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.ObjectUses;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +85,9 @@ final class ObjectDependents {
     }
 
     private void removePart(ObjectUse use, String cause) {
-        if (edit.catalog().entry(use.relationOid()).orElseThrow() instanceof ViewDefinition view) {
-            drop.removeViews(List.of(view), cause);
+        Optional<ViewDefinition> view = edit.catalog().storedQuery(use.relationOid());
+        if (view.isPresent() && use.part() != ObjectUse.Part.INDEX) {
+            drop.removeViews(List.of(view.get()), cause);
             return;
         }
         TableDefinition table = edit.table(use.relationOid());

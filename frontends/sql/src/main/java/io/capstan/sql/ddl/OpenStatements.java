@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.RoutineDdl;
 
@@ -19,6 +20,8 @@ final class OpenStatements {
             // Triggers and views
 
             // Tables
+            case MaterializedViewDdl.Refresh refresh ->
+                    new MaterializedViews(edit).refresh(refresh);
 
             // Privileges
 

@@ -51,8 +51,8 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
     private List<TableDefinition> namedTables() {
         QualifiedName name = statement.name();
         return switch (statement.kind()) {
-            case INDEX, TABLE, VIEW, SEQUENCE -> {
-                TableDefinition table = edit.requireTable(name);
+            case INDEX, TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> {
+                TableDefinition table = edit.requireStored(name);
                 yield table.isPartitioned()
                         ? edit.catalog().withDescendants(table).stream()
                                 .filter(below -> !below.isPartitioned())

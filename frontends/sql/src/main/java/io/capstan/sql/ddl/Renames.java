@@ -28,7 +28,7 @@ record Renames(SchemaEdit edit) {
         switch (rename.kind()) {
             case DATABASE -> new Databases(edit).rename(rename.name().name(), rename.newName());
             case SCHEMA -> renameSchema(rename.name().name(), rename.newName());
-            case TABLE, INDEX, VIEW, SEQUENCE -> renameRelation(rename);
+            case TABLE, INDEX, VIEW, MATERIALIZED_VIEW, SEQUENCE -> renameRelation(rename);
         }
         edit.catalog().tables().forEach(this::updateSequenceNames);
     }

@@ -85,7 +85,8 @@ final class SchemaEdit {
         return catalog().table(oid);
     }
 
-    void put(CatalogEntry entry) {
+    void put(CatalogEntry changed) {
+        CatalogEntry entry = MaterializedViews.entryFor(changed, catalog());
         if (!TemporaryEdits.admit(this, entry)) access.requireForEdit(namesBefore, entry);
         context.transaction().editCatalog(catalog().with(entry));
     }
@@ -256,6 +257,13 @@ final class SchemaEdit {
     }
 
     TableDefinition requireTable(QualifiedName name) {
+        TableDefinition table = requireStored(name);
+        if (table.isMaterializedView()) throw wrongKind(name, Ddl.ObjectKind.TABLE);
+        return table;
+    }
+
+    /// A table or materialized view.
+    TableDefinition requireStored(QualifiedName name) {
         if (find(name).isEmpty() && context.names().findIndex(name).isPresent())
             throw wrongKind(name, Ddl.ObjectKind.TABLE);
         if (relation(name, false).orElseThrow() instanceof TableDefinition table) return table;
@@ -263,7 +271,7 @@ final class SchemaEdit {
     }
 
     static void requireKind(RelationDefinition relation, QualifiedName name, Ddl.ObjectKind kind) {
-        if (!relation.kindName().equalsIgnoreCase(kind.name())) throw wrongKind(name, kind);
+        if (!relation.kindName().equalsIgnoreCase(kind.toString())) throw wrongKind(name, kind);
     }
 
     static SqlException wrongKind(QualifiedName name, Ddl.ObjectKind kind) {
@@ -272,7 +280,7 @@ final class SchemaEdit {
                 "\"%s\" is not %s %s",
                 name.name(),
                 kind == Ddl.ObjectKind.INDEX ? "an" : "a",
-                kind.name().toLowerCase(Locale.ROOT));
+                kind.toString().toLowerCase(Locale.ROOT));
     }
 
     static TableColumn requireColumn(TableDefinition table, String name) {

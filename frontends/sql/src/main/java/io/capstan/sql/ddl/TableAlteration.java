@@ -46,7 +46,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             new Tuning(edit).setLogged(sequence, set.logged());
             return;
         }
-        TableDefinition table = edit.requireTable(alter.name());
+        TableDefinition table = edit.requireStored(alter.name());
+        MaterializedViews.requireAllowed(alter, table);
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
         refuseChainedConversions(alter.actions());
         if (alter.name().only()) edit.leaveChildrenOf(table.oid());

@@ -74,7 +74,7 @@ record TableCreation(SchemaEdit edit) {
                         query.open(bound.start(edit.context(), routine.values().get()))));
     }
 
-    private long fill(TableDefinition table, RowCursor source) {
+    long fill(TableDefinition table, RowCursor source) {
         int columnCount = table.columns().size();
         RowCursor rows =
                 () -> {

@@ -43,7 +43,7 @@ final class TableDerivation {
     private TableDefinition findParent(QualifiedName name) {
         RelationDefinition found = edit.relation(name, false).orElseThrow();
         if (found.oid() == oid) throw CatalogNamespace.undefinedRelation(name);
-        if (found instanceof TableDefinition table) return table;
+        if (found instanceof TableDefinition table && !table.isMaterializedView()) return table;
         throw Parents.wrongType(
                 "inherited relation \"" + name.name() + "\" is not a table or foreign table");
     }

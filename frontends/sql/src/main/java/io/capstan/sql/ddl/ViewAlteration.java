@@ -4,9 +4,11 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.ViewDefinition;
@@ -14,6 +16,7 @@ import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SourceExpr;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// ALTER VIEW and ALTER TABLE of a view, which can rename a column, and change defaults and
 /// options.
@@ -26,10 +29,46 @@ record ViewAlteration(SchemaEdit edit, int viewOid) {
             case AlterAction.SetOptions set -> new ViewOptionChanges(edit, view).set(set.options());
             case AlterAction.ResetOptions reset ->
                     new StorageOptions(edit).reset(viewOid, reset.options());
-            default ->
-                    throw SqlErrors.of(
-                            SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table", view.name());
+            default -> {
+                String name = tableOnlyName(action);
+                throw name != null
+                        ? notForKind(name, view)
+                        : SqlErrors.of(
+                                SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table", view.name());
+            }
         }
+    }
+
+    /// How PostgreSQL names an action on the columns, constraints or parents of a table; otherwise
+    /// null.
+    static @Nullable String tableOnlyName(AlterAction action) {
+        return switch (action) {
+            case AlterAction.AddColumn _ -> "ADD COLUMN";
+            case AlterAction.DropColumn _ -> "DROP COLUMN";
+            case AlterAction.SetDefault _ -> "ALTER COLUMN ... SET DEFAULT";
+            case AlterAction.SetNotNull set ->
+                    set.notNull()
+                            ? "ALTER COLUMN ... SET NOT NULL"
+                            : "ALTER COLUMN ... DROP NOT NULL";
+            case AlterAction.SetType _ -> "ALTER COLUMN ... SET DATA TYPE";
+            case AlterAction.AddIdentity _ -> "ALTER COLUMN ... ADD IDENTITY";
+            case AlterAction.AddConstraint _ -> "ADD CONSTRAINT";
+            case AlterAction.DropConstraint _ -> "DROP CONSTRAINT";
+            case AlterAction.ValidateConstraint _ -> "VALIDATE CONSTRAINT";
+            case AlterAction.SetLogged set -> set.logged() ? "SET LOGGED" : "SET UNLOGGED";
+            case AlterAction.Inherit _ -> "INHERIT";
+            case AlterAction.Attach _ -> "ATTACH PARTITION";
+            default -> null;
+        };
+    }
+
+    static SqlException notForKind(String action, RelationDefinition relation) {
+        return SqlErrors.of(
+                        SqlState.WRONG_OBJECT_TYPE,
+                        "ALTER action %s cannot be performed on relation \"%s\"",
+                        action,
+                        relation.name())
+                .withDetail("This operation is not supported for " + relation.kindName() + "s.");
     }
 
     private void setDefault(ViewDefinition view, AlterAction.SetDefault set) {

@@ -56,7 +56,7 @@ record Views(SchemaEdit edit) {
 
     /// Of relations with the same name, the one in the search path comes first: an unqualified name
     /// in the query means that one.
-    private List<ViewDefinition.Dependency> dependencies(List<Relation> named) {
+    List<ViewDefinition.Dependency> dependencies(List<Relation> named) {
         return named.stream()
                 .filter(relation -> edit.catalog().entry(relation.oid()).isPresent())
                 .sorted(Comparator.comparing(relation -> !isInSearchPath(relation)))
@@ -109,7 +109,9 @@ record Views(SchemaEdit edit) {
     }
 
     List<ViewDefinition> reading(int relationOid) {
-        return edit.catalog().views().stream().filter(view -> view.reads(relationOid)).toList();
+        return edit.catalog().storedQueries().stream()
+                .filter(view -> view.reads(relationOid))
+                .toList();
     }
 
     List<ViewDefinition> using(TableDefinition table, TableColumn column) {

@@ -13,7 +13,6 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.table.write.RowBatches;
@@ -72,14 +71,12 @@ final class MergePlan implements DmlPlan {
             if (clause.condition() == null) complete.add(clause.matched());
         }
         RelationDefinition target = TargetColumns.relation(merge.table().name(), context);
-        if (!(target instanceof TableDefinition))
+        if (!(target instanceof TableDefinition table) || table.isMaterializedView())
             throw SqlErrors.of(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "cannot execute MERGE on relation \"%s\"",
                             target.name())
-                    .withDetail(
-                            "This operation is not supported for "
-                                    + (target instanceof ViewDefinition ? "views." : "sequences."));
+                    .withDetail("This operation is not supported for " + target.kindName() + "s.");
     }
 
     @Override

@@ -32,6 +32,11 @@ final class TargetColumns {
 
     static WritableTable table(RelationDefinition relation, WriteContext context) {
         return switch (relation) {
+            case TableDefinition table when table.isMaterializedView() ->
+                    throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "cannot change materialized view \"%s\"",
+                            table.name());
             case TableDefinition table ->
                     table.isPartitioned()
                             ? context.writable(table).withDescendants()

@@ -46,7 +46,7 @@ final class AlterGrammar {
             return new Ddl.AlterTable(kind, name, ifExists, List.of(options));
         }
         return switch (kind) {
-            case TABLE, VIEW ->
+            case TABLE, VIEW, MATERIALIZED_VIEW ->
                     new Ddl.AlterTable(
                             kind,
                             name,

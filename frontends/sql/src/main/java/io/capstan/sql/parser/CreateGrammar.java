@@ -23,6 +23,8 @@ final class CreateGrammar {
         Statement object = SchemaObjectGrammar.create(in, orReplace);
         if (object != null) return object;
         Persistence persistence = TableGrammar.persistence(in);
+        if (!orReplace && in.at("materialized"))
+            return ViewGrammar.createMaterialized(in, persistence);
         ObjectGrammar.refuseOtherKinds(in, "CREATE");
         if (!orReplace && in.accept("table")) {
             return TableGrammar.create(in, persistence);

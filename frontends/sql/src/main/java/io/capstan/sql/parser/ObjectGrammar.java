@@ -70,7 +70,9 @@ final class ObjectGrammar {
 
     static ObjectKind kind(Tokens in, String verb) {
         refuseOtherKinds(in, verb);
-        return in.expectConstant(ObjectKind.class);
+        return in.acceptPhrase("materialized", "view")
+                ? ObjectKind.MATERIALIZED_VIEW
+                : in.expectConstant(ObjectKind.class);
     }
 
     /// Refuses the kinds of objects that only PostgreSQL has.
@@ -110,7 +112,6 @@ final class ObjectGrammar {
                             "event",
                             "foreign",
                             "large",
-                            "materialized",
                             "procedural",
                             "text",
                             "trusted" ->

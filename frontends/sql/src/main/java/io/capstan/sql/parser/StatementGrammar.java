@@ -18,6 +18,7 @@ final class StatementGrammar {
             case "create" -> CreateGrammar.create(in);
             case "alter" -> AlterGrammar.alter(in);
             case "drop" -> ObjectGrammar.drop(in);
+            case "refresh" -> ViewGrammar.refresh(in);
             case "truncate" -> ObjectGrammar.truncate(in);
             case "comment" -> ObjectGrammar.comment(in);
             case "set" -> SettingGrammar.set(in);
@@ -40,7 +41,7 @@ final class StatementGrammar {
             case "close" -> CursorGrammar.close(in);
             case "do" -> RoutineGrammar.doBlock(in);
             case "call" -> RoutineGrammar.call(in);
-            case "checkpoint", "cluster", "import", "load", "reassign", "refresh", "security" ->
+            case "checkpoint", "cluster", "import", "load", "reassign", "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);
         };

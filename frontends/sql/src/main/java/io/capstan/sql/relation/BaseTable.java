@@ -60,4 +60,8 @@ public non-sealed interface BaseTable extends Relation {
     default Optional<Index> primaryIndex() {
         return indexes().stream().filter(Index::primary).findFirst();
     }
+
+    default boolean isMaterializedView() {
+        return false;
+    }
 }

@@ -12,7 +12,8 @@ public sealed interface RelationDefinition extends CatalogEntry
     /// What messages call this kind of relation.
     default String kindName() {
         return switch (this) {
-            case TableDefinition _ -> "table";
+            case TableDefinition table ->
+                    table.isMaterializedView() ? "materialized view" : "table";
             case ViewDefinition _ -> "view";
             case SequenceDefinition _ -> "sequence";
         };

@@ -144,6 +144,19 @@ public final class SqlCatalog {
         return all(ViewDefinition.class);
     }
 
+    /// The views, and the [queries of the materialized ones][MaterializedQuery#viewOf].
+    public List<ViewDefinition> storedQueries() {
+        return relations().stream()
+                .flatMap(relation -> storedQuery(relation.oid()).stream())
+                .toList();
+    }
+
+    public Optional<ViewDefinition> storedQuery(int oid) {
+        CatalogEntry found = entry(oid).orElse(null);
+        if (found instanceof TableDefinition table) return MaterializedQuery.viewOf(table);
+        return found instanceof ViewDefinition view ? Optional.of(view) : Optional.empty();
+    }
+
     public List<SequenceDefinition> sequences() {
         return all(SequenceDefinition.class);
     }

@@ -87,6 +87,10 @@ public record TableDefinition(
         return traits.bound() != null;
     }
 
+    public boolean isMaterializedView() {
+        return traits.query() != null;
+    }
+
     public TableDefinition with(TableTraits newTraits) {
         return new TableDefinition(
                 oid,

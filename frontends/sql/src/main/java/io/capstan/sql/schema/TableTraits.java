@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// @param inheritedColumns the numbers of the columns that it has only because a parent has them
 /// @param revision rises when a change of another table changes which rows this one may hold. That
 ///   gives it a new version, so that its open writers cannot commit.
+/// @param query present if the table is a materialized view
 public record TableTraits(
         @Nullable PartitionKey key,
         List<Integer> parentOids,
         @Nullable PartitionBound bound,
         List<Integer> inheritedColumns,
         SortedMap<Integer, PartTraits> parts,
-        int revision) {
+        int revision,
+        @Nullable MaterializedQuery query) {
     public static final TableTraits NONE =
-            new TableTraits(null, List.of(), null, List.of(), Collections.emptySortedMap(), 0);
+            new TableTraits(
+                    null, List.of(), null, List.of(), Collections.emptySortedMap(), 0, null);
 
     public TableTraits {
         parentOids = List.copyOf(parentOids);
@@ -41,15 +44,15 @@ public record TableTraits(
         var changed = new TreeMap<>(parts);
         if (traits.equals(PartTraits.NONE)) changed.remove(partOid);
         else changed.put(partOid, traits);
-        return new TableTraits(key, parentOids, bound, inheritedColumns, changed, revision);
+        return new TableTraits(key, parentOids, bound, inheritedColumns, changed, revision, query);
     }
 
     public TableTraits withKey(PartitionKey newKey) {
-        return new TableTraits(newKey, parentOids, bound, inheritedColumns, parts, revision);
+        return new TableTraits(newKey, parentOids, bound, inheritedColumns, parts, revision, query);
     }
 
     public TableTraits withParents(List<Integer> oids, @Nullable PartitionBound newBound) {
-        return new TableTraits(key, oids, newBound, inheritedColumns, parts, revision);
+        return new TableTraits(key, oids, newBound, inheritedColumns, parts, revision, query);
     }
 
     public boolean isLocal(int column) {
@@ -61,10 +64,16 @@ public record TableTraits(
         var numbers = new TreeSet<>(inheritedColumns);
         if (local) numbers.remove(column);
         else numbers.add(column);
-        return new TableTraits(key, parentOids, bound, List.copyOf(numbers), parts, revision);
+        return new TableTraits(
+                key, parentOids, bound, List.copyOf(numbers), parts, revision, query);
+    }
+
+    public TableTraits withQuery(MaterializedQuery newQuery) {
+        return new TableTraits(key, parentOids, bound, inheritedColumns, parts, revision, newQuery);
     }
 
     public TableTraits revised() {
-        return new TableTraits(key, parentOids, bound, inheritedColumns, parts, revision + 1);
+        return new TableTraits(
+                key, parentOids, bound, inheritedColumns, parts, revision + 1, query);
     }
 }

@@ -29,6 +29,7 @@ final class TableTraitsCodec {
         out.varint(traits.parts().size());
         traits.parts().forEach((oid, part) -> writePart(out.varint(oid), part));
         out.varint(traits.revision());
+        if (traits.query() != null) traits.query().write(out);
     }
 
     static TableTraits read(WireReader in) {
@@ -44,7 +45,8 @@ final class TableTraitsCodec {
                 readBound(in),
                 FieldCodec.readNumbers(in),
                 readParts(in),
-                in.varintAsInt());
+                in.varintAsInt(),
+                in.remaining() > 0 ? MaterializedQuery.read(in) : null);
     }
 
     private static void writePart(WireWriter out, PartTraits part) {

@@ -40,11 +40,12 @@ record LockCommand(SessionContext context, Command.Lock lock) {
         throw SqlErrors.of(SqlState.WRONG_OBJECT_TYPE, "cannot lock relation \"%s\"", name.name())
                 .withDetail(
                         "This operation is not supported for "
-                                + (found == null ? "indexes." : "sequences."));
+                                + (found == null ? "indexes." : found.kindName() + "s."));
     }
 
     private static boolean canLock(RelationDefinition relation) {
-        return relation instanceof TableDefinition || relation instanceof ViewDefinition;
+        return (relation instanceof TableDefinition table && !table.isMaterializedView())
+                || relation instanceof ViewDefinition;
     }
 
     private void add(RelationDefinition relation, Map<Integer, RelationDefinition> relations) {

@@ -11,6 +11,7 @@ import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.CatalogNamespace;
@@ -233,7 +234,9 @@ final class PlannedStatement implements PreparedStatement {
             return StatementRunner.Mode.PLANNING;
         }
         if (oneOfSeveral) return StatementRunner.Mode.ONE_OF_SEVERAL;
-        if (statement instanceof Ddl && !(statement instanceof Ddl.CreateTableAs))
+        if (statement instanceof Ddl
+                && !(statement instanceof Ddl.CreateTableAs
+                        || statement instanceof MaterializedViewDdl))
             return StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
         if (statement instanceof Command.Check || statement instanceof Command.ShowRanges)
             return StatementRunner.Mode.SINGLE_READ;

@@ -125,9 +125,16 @@ public sealed interface Ddl extends Statement {
         TABLE,
         INDEX,
         VIEW,
+        MATERIALIZED_VIEW,
         SEQUENCE,
         SCHEMA,
-        DATABASE
+        DATABASE;
+
+        /// As in a statement.
+        @Override
+        public String toString() {
+            return name().replace('_', ' ');
+        }
     }
 
     /// The word between CREATE and TABLE.

@@ -54,6 +54,17 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
         return defined(RelationInfo.View.class);
     }
 
+    /// The views, and the materialized ones as if they were views.
+    Stream<RelationInfo.View> storedQueries() {
+        return catalog.storedQueries().stream()
+                .map(view -> new RelationInfo.View(catalog.schema(view.schemaOid()), view));
+    }
+
+    Optional<RelationInfo.View> storedQuery(long oid) {
+        return catalog.storedQuery((int) oid)
+                .map(view -> new RelationInfo.View(catalog.schema(view.schemaOid()), view));
+    }
+
     Stream<RelationInfo.Sequence> sequences() {
         return defined(RelationInfo.Sequence.class);
     }

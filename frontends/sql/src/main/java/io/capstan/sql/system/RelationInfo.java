@@ -18,6 +18,7 @@ sealed interface RelationInfo extends SchemaMember {
         TABLE('r'),
         INDEX('i'),
         VIEW('v'),
+        MATERIALIZED_VIEW('m'),
         SEQUENCE('S');
 
         final char code;
@@ -53,7 +54,10 @@ sealed interface RelationInfo extends SchemaMember {
         @Override
         default Kind kind() {
             return switch (this) {
-                case Table _ -> Kind.TABLE;
+                case Table table ->
+                        table.definition().isMaterializedView()
+                                ? Kind.MATERIALIZED_VIEW
+                                : Kind.TABLE;
                 case View _ -> Kind.VIEW;
                 case Sequence _ -> Kind.SEQUENCE;
             };

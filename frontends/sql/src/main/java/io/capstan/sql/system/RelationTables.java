@@ -99,7 +99,7 @@ final class RelationTables {
                         BOOL,
                         (objects, row) -> !PartitionTables.children(objects, row).isEmpty())
                 .flags(false, "relrowsecurity", "relforcerowsecurity")
-                .flags(true, "relispopulated")
+                .column("relispopulated", BOOL, SummaryViews::isPopulated)
                 .lookup(
                         "relreplident",
                         CHAR,
@@ -220,7 +220,8 @@ final class RelationTables {
 
     private static int accessMethod(RelationInfo relation) {
         return switch (relation.kind()) {
-            case TABLE -> PartitionTables.isPartitioned(relation) ? 0 : Oids.HEAP;
+            case TABLE, MATERIALIZED_VIEW ->
+                    PartitionTables.isPartitioned(relation) ? 0 : Oids.HEAP;
             case INDEX -> Oids.BTREE;
             case VIEW, SEQUENCE -> 0;
         };

@@ -8,6 +8,7 @@ import static io.capstan.sql.type.SqlType.REGTYPE;
 import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
+import io.capstan.sql.schema.MaterializedQuery;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.List;
@@ -26,11 +27,17 @@ final class SummaryViews {
     private SummaryViews() {}
 
     static List<SystemTable<?>> all() {
-        return List.of(pgTables(), pgViews(), pgIndexes(), pgSequences(), pgCursors());
+        return List.of(
+                pgTables(), pgViews(), pgMatviews(), pgIndexes(), pgSequences(), pgCursors());
     }
 
     private static SystemTable<?> pgTables() {
-        return inPgCatalog("pg_tables", 12_033, CatalogObjects::tables)
+        return inPgCatalog(
+                        "pg_tables",
+                        12_033,
+                        objects ->
+                                objects.tables()
+                                        .filter(row -> row.kind() == RelationInfo.Kind.TABLE))
                 .column("schemaname", NAME, row -> row.schema().name())
                 .column("tablename", NAME, RelationInfo::name)
                 .ownerName("tableowner")
@@ -49,6 +56,37 @@ final class SummaryViews {
                 .ownerName("viewowner")
                 .lookup("definition", TEXT, DefinitionPrinter::view)
                 .build();
+    }
+
+    private static SystemTable<?> pgMatviews() {
+        return inPgCatalog(
+                        "pg_matviews",
+                        12_038,
+                        objects ->
+                                objects.tables()
+                                        .filter(row ->
+                                                row.kind() == RelationInfo.Kind.MATERIALIZED_VIEW))
+                .column("schemaname", NAME, row -> row.schema().name())
+                .column("matviewname", NAME, RelationInfo::name)
+                .ownerName("matviewowner")
+                .nulls(NAME, "tablespace")
+                .column("hasindexes", BOOL, RelationTables::hasIndex)
+                .column("ispopulated", BOOL, SummaryViews::isPopulated)
+                .lookup(
+                        "definition",
+                        TEXT,
+                        (objects, row) ->
+                                DefinitionPrinter.view(
+                                        objects, objects.storedQuery(row.oid()).orElseThrow()))
+                .build();
+    }
+
+    static boolean isPopulated(RelationInfo relation) {
+        MaterializedQuery query =
+                relation instanceof RelationInfo.Table table
+                        ? table.definition().traits().query()
+                        : null;
+        return query == null || query.populated();
     }
 
     private static SystemTable<?> pgIndexes() {

@@ -231,9 +231,7 @@ public final class SystemFunctions {
 
     private static Optional<String> viewDefinition(
             DefinitionPrinter printer, long oid, int wrapColumn) {
-        return printer.objects().relation(oid).orElse(null) instanceof RelationInfo.View view
-                ? Optional.of(printer.view(view, wrapColumn))
-                : Optional.empty();
+        return printer.objects().storedQuery(oid).map(view -> printer.view(view, wrapColumn));
     }
 
     private static Optional<String> serialSequence(CatalogObjects objects, Arguments a) {

@@ -16,7 +16,9 @@ final class Updatability {
                     .writableColumns(view.definition())
                     .map(columns -> columns.isEmpty() ? DELETE : INSERT | UPDATE | DELETE)
                     .orElse(0);
-        return relation instanceof RelationInfo.Table ? INSERT | UPDATE | DELETE : 0;
+        return relation instanceof RelationInfo.Table && relation.kind() == RelationInfo.Kind.TABLE
+                ? INSERT | UPDATE | DELETE
+                : 0;
     }
 
     static boolean takesRows(CatalogObjects objects, RelationInfo relation) {

@@ -180,9 +180,9 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public Namespace forView(View view) {
         database.waitLimit().requireThread(); // to plan what a view hides
-        return catalog.entry(view.oid()).orElse(null) instanceof ViewDefinition definition
-                ? new ViewNamespace(this, definition)
-                : this;
+        return catalog.storedQuery(view.oid())
+                .<Namespace>map(definition -> new ViewNamespace(this, definition))
+                .orElse(this);
     }
 
     /// The table, view or sequence that a statement wants to change. System relations are refused.
@@ -233,7 +233,7 @@ public final class CatalogNamespace implements Namespace {
 
     /// The relation for a definition of this catalog.
     public Relation relation(RelationDefinition definition) {
-        if (catalog.entry(definition.oid()).isEmpty())
+        if (!definition.getClass().isInstance(catalog.entry(definition.oid()).orElse(null)))
             return relation(definition, Integer.MAX_VALUE);
         return relations.computeIfAbsent(
                 definition.oid(), _ -> relation(definition, Integer.MAX_VALUE));

@@ -46,7 +46,7 @@ public final class ObjectUses {
                         List.of(SchemaObject.Dependency.on(column.type()).oid()));
             if (anyObject) uses.addExpressions(table);
         }
-        if (anyObject) names.catalog().views().forEach(uses::addQuery);
+        if (anyObject) names.catalog().storedQueries().forEach(uses::addQuery);
         return List.copyOf(uses.found);
     }
 

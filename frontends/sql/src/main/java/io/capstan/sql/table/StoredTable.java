@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.parser.Identifiers;
@@ -19,6 +21,7 @@ import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MaterializedQuery;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -282,6 +285,21 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierar
                 fetchSize,
                 context.memory(),
                 ((TableContext) context).pushdown());
+    }
+
+    @Override
+    public boolean isMaterializedView() {
+        return definition.isMaterializedView();
+    }
+
+    void requirePopulated() {
+        MaterializedQuery query = definition.traits().query();
+        if (query == null || query.populated()) return;
+        throw SqlErrors.of(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "materialized view \"%s\" has not been populated",
+                        name())
+                .withHint("Use the REFRESH MATERIALIZED VIEW command.");
     }
 
     @Override

@@ -33,6 +33,7 @@ public interface TableContext extends StatementContext {
     /// same snapshot.
     default void useRows(List<Relation> relations) {
         for (Relation relation : relations) {
+            if (relation instanceof StoredTable table) table.requirePopulated();
             if (relation instanceof StoredTable table && !table.isOfThePast())
                 for (TableDefinition each : names().catalog().withDescendants(table.definition())) {
                     transaction().useRows(each);
