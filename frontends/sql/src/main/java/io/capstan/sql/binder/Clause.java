@@ -29,6 +29,8 @@ public enum Clause {
     TRIGGER_WHEN("trigger WHEN conditions"),
     INDEX_EXPRESSION("index expressions"),
     INDEX_PREDICATE("index predicates"),
+    STATISTICS_EXPRESSION("statistics expressions"),
+    COPY_WHERE("COPY FROM WHERE conditions"),
     GENERATED_COLUMN("column generation expressions"),
     PARTITION_KEY("partition key expressions"),
     PARTITION_BOUND("partition bound"),
@@ -56,7 +58,7 @@ public enum Clause {
             return "JOIN/ON";
         }
         if (this == MERGE_WHEN || this == TRIGGER_WHEN) return "WHEN";
-        return this == INDEX_PREDICATE ? "WHERE" : name();
+        return this == INDEX_PREDICATE || this == COPY_WHERE ? "WHERE" : name();
     }
 
     boolean allows(FunctionKind kind) {

@@ -106,7 +106,7 @@ final class WithBinder {
                         new CommonTable.Unavailable(
                                 later.name(),
                                 SqlState.FEATURE_NOT_SUPPORTED,
-                                "a reference to a later query of WITH RECURSIVE is not supported"));
+                                "mutual recursion between WITH items is not implemented"));
             }
         }
         return outer.withCommonTables(visible);

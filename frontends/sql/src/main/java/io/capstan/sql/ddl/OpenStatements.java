@@ -5,6 +5,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.RoutineDdl;
+import io.capstan.sql.syntax.TuningDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
 final class OpenStatements {
@@ -20,6 +21,9 @@ final class OpenStatements {
             // Triggers and views
 
             // Tables
+            case TuningDdl.Cluster cluster -> new Tuning(edit).cluster(cluster);
+            case TuningDdl.CreateStatistics create -> new StatisticsObjects(edit).create(create);
+            case TuningDdl.SetStatisticsTarget set -> new StatisticsObjects(edit).setTarget(set);
             case MaterializedViewDdl.Refresh refresh ->
                     new MaterializedViews(edit).refresh(refresh);
 

@@ -103,6 +103,7 @@ record Renames(SchemaEdit edit) {
                                 old.columns());
         for (IndexDefinition index : table.indexes())
             renamed = renamed.with(index.mapExpressions(rewrite));
+        new StatisticsObjects(edit).rewrite(table.oid(), rewrite);
         PartitionKey key = table.traits().key();
         if (key != null)
             renamed = renamed.with(renamed.traits().withKey(key.mapExpressions(rewrite)));

@@ -15,6 +15,7 @@ import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Option;
+import io.capstan.sql.syntax.TuningDdl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -97,6 +98,22 @@ record Tuning(SchemaEdit edit) {
                         index == null ? List.of() : List.of(Integer.toString(index.oid())));
     }
 
+    /// Rows always lie in the order of the primary key, so this only notes the index.
+    void cluster(TuningDdl.Cluster cluster) {
+        if (cluster.table() == null) return;
+        TableDefinition table = edit.requireStored(cluster.table());
+        edit.requireRightToChange(table);
+        if (cluster.index() == null
+                && ObjectProperty.CLUSTERED_ON.of(edit.catalog(), table.oid()).isEmpty())
+            throw SqlErrors.of(
+                    SqlState.UNDEFINED_OBJECT,
+                    "there is no previously clustered index for table \"%s\"",
+                    table.name());
+        if (cluster.index() == null) return;
+        var _ = index(table, cluster.index());
+        if (!table.isPartitioned()) clusterOn(table, cluster.index());
+    }
+
     void setReplicaIdentity(TableDefinition table, AlterAction.ReplicaIdentity identity) {
         List<String> words = new ArrayList<>();
         if (identity.kind() != 'd') words.add(String.valueOf(identity.kind()));
@@ -161,7 +178,7 @@ record Tuning(SchemaEdit edit) {
         set(table.oid(), column.number(), tuning.setting(), value);
     }
 
-    private @Nullable String statisticsTarget(long target) {
+    @Nullable String statisticsTarget(long target) {
         if (target < -1)
             throw SqlErrors.of(
                     SqlState.INVALID_PARAMETER_VALUE, "statistics target %s is too low", target);

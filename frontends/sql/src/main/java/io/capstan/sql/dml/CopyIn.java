@@ -4,12 +4,17 @@ import io.capstan.core.access.Privilege;
 import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyReader;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Execution;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
@@ -21,6 +26,8 @@ import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// COPY FROM STDIN: an INSERT of the rows that the client sends.
@@ -30,6 +37,7 @@ public final class CopyIn {
     private final List<Integer> positions = new ArrayList<>();
     private final List<ResultColumn> columns = new ArrayList<>();
     private final CopyOptions options;
+    private final Predicate<@Nullable Object[]> wanted;
     private long rowsRead;
     private long rowsWritten;
 
@@ -61,8 +69,18 @@ public final class CopyIn {
                             column.name(), column.type(), table.stored().oid(), column.number()));
         }
         this.options = options(copy.options(), true, columns);
+        wanted = copy.where() == null ? _ -> true : condition(copy.where());
         context.transaction().dependOn(table.definition());
         context.transaction().verifyCatalog();
+    }
+
+    private Predicate<@Nullable Object[]> condition(Expr where) {
+        StatementBinder binder = StatementBinder.forDefinitions(context.names());
+        RowExpression condition =
+                binder.scope(table.stored().name(), table.stored().columns())
+                        .condition(where, Clause.COPY_WHERE);
+        Execution execution = binder.finish().start(context, new Object[0]);
+        return row -> Objects.equals(condition.evaluate(execution, row), true);
     }
 
     /// Checks the options of a COPY in either direction.
@@ -104,6 +122,12 @@ public final class CopyIn {
     }
 
     private @Nullable Object @Nullable [] nextRow(CopyReader reader, RowChanges rules) {
+        @Nullable Object[] row = readRow(reader, rules);
+        while (row != null && !wanted.test(row)) row = readRow(reader, rules);
+        return row;
+    }
+
+    private @Nullable Object @Nullable [] readRow(CopyReader reader, RowChanges rules) {
         @Nullable Object[] values = reader.next();
         if (values == null) return null;
         context.progress().update(++rowsRead, reader.bytesRead());

@@ -1,9 +1,12 @@
 package io.capstan.sql.parser;
 
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TuningDdl;
 import io.capstan.sql.syntax.TypeName;
 import java.util.List;
 
@@ -55,7 +58,13 @@ final class CommandGrammar {
                         ? in.parenthesizedList(OptionGrammar::utilityOption)
                         : OptionGrammar.flags(in, "analyze", "verbose");
         if (in.at("declare")) return new Command.Explain(CursorGrammar.declare(in), options);
-        in.refuseAny("EXPLAIN", "create", "refresh");
+        if (in.at("create")) {
+            Statement create = CreateGrammar.create(in);
+            if (create instanceof Ddl.CreateTableAs || create instanceof MaterializedViewDdl.Create)
+                return new Command.Explain(create, options);
+            throw in.syntaxError();
+        }
+        in.refuseAny("EXPLAIN", "refresh");
         return new Command.Explain(
                 in.at("execute") ? execute(in) : DmlGrammar.queryOrDml(in), options);
     }
@@ -78,13 +87,29 @@ final class CommandGrammar {
                 : OptionGrammar.flags(in, flags);
     }
 
-    private static List<QualifiedName> tables(Tokens in) {
-        List<QualifiedName> tables =
-                in.atStatementEnd() ? List.of() : in.list(NameGrammar::qualified);
-        int position = in.position();
-        if (!NameGrammar.optionalColumns(in).isEmpty()) {
-            throw new UnsupportedSyntaxException("ANALYZE of single columns", position);
-        }
-        return tables;
+    private static List<Command.AnalyzedTable> tables(Tokens in) {
+        return in.atStatementEnd()
+                ? List.of()
+                : in.list(_ ->
+                        new Command.AnalyzedTable(
+                                NameGrammar.qualified(in), NameGrammar.optionalColumns(in)));
+    }
+
+    static Statement checkpoint(Tokens in) {
+        in.expect("checkpoint");
+        return new Command.Checkpoint();
+    }
+
+    static Statement cluster(Tokens in) {
+        in.expect("cluster");
+        for (Option option : options(in, "verbose"))
+            if (!option.name().equals("verbose"))
+                throw Tokens.error(
+                        "unrecognized CLUSTER option \"" + option.name() + '"', option.position());
+        if (in.atStatementEnd()) return new TuningDdl.Cluster(null, null);
+        QualifiedName name = NameGrammar.qualified(in);
+        if (name.schema() == null && in.accept("on"))
+            return new TuningDdl.Cluster(NameGrammar.qualified(in), name.name());
+        return new TuningDdl.Cluster(name, in.accept("using") ? NameGrammar.name(in) : null);
     }
 }

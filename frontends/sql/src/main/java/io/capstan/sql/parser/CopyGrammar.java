@@ -1,6 +1,9 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Statement;
@@ -16,6 +19,9 @@ final class CopyGrammar {
         if (in.at("(")) {
             Statement source = in.parenthesized(DmlGrammar::queryOrDml);
             in.expect("to");
+            if (source instanceof Dml.Merge)
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED, "MERGE not supported in COPY");
             return new Command.CopyTo(source, clientAndOptions(in));
         }
         List<Option> options = new ArrayList<>();
@@ -26,9 +32,11 @@ final class CopyGrammar {
         List<String> columns = NameGrammar.optionalColumns(in);
         boolean from = in.expectAny("from", "to").equals("from");
         options.addAll(clientAndOptions(in));
-        in.refuse("where", "COPY ... WHERE");
+        if (!from && in.at("where"))
+            throw Tokens.error("WHERE clause not allowed with COPY TO", in.position());
         return from
-                ? new Command.CopyFrom(table, columns, List.copyOf(options))
+                ? new Command.CopyFrom(
+                        table, columns, List.copyOf(options), ExpressionGrammar.after(in, "where"))
                 : new Command.CopyTableTo(table, columns, List.copyOf(options));
     }
 

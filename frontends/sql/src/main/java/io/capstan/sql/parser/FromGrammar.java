@@ -164,6 +164,7 @@ final class FromGrammar {
     }
 
     private static FromItem table(Tokens in, QualifiedName name) {
+        if (name.schema() == null) in.tablesRead().add(name.name());
         Alias alias = alias(in, NameGrammar::name);
         return new FromItem.Table(name, alias, in.accept("tablesample") ? sample(in) : null);
     }

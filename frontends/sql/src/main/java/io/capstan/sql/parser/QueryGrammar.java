@@ -38,7 +38,12 @@ final class QueryGrammar {
             return null;
         }
         boolean recursive = in.following().isName() && in.accept("recursive");
-        return new With(recursive, in.list(QueryGrammar::commonTable), position);
+        return new With(
+                recursive,
+                recursive
+                        ? RecursionGrammar.inOrderOfUse(in, QueryGrammar::commonTable)
+                        : in.list(QueryGrammar::commonTable),
+                position);
     }
 
     private static With.CommonTable commonTable(Tokens in) {

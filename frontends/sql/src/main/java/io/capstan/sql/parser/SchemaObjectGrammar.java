@@ -9,6 +9,7 @@ import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TypeName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The statements about the kinds of [SchemaObjectKind]. Each method starts after the verb, and
@@ -19,6 +20,7 @@ final class SchemaObjectGrammar {
     /// After `CREATE [OR REPLACE]`.
     static @Nullable Statement create(Tokens in, boolean orReplace) {
         return switch (in.syntax()) {
+            case "statistics" -> orReplace ? null : StatisticsGrammar.create(in);
             // Types and collations
 
             // Routines
@@ -60,6 +62,7 @@ final class SchemaObjectGrammar {
     private static Statement alterKind(Tokens in, ObjectName name) {
         Statement statement =
                 switch (name.kind()) {
+                    case STATISTICS -> StatisticsGrammar.alter(in, name);
                     // Types and collations
 
                     // Routines
@@ -120,7 +123,8 @@ final class SchemaObjectGrammar {
                     : SchemaObjectKind.TEXT_SEARCH_CONFIGURATION;
         }
         for (SchemaObjectKind kind : SchemaObjectKind.values()) {
-            if (kind != SchemaObjectKind.PROPERTY && in.accept(kind.noun())) return kind;
+            if (kind != SchemaObjectKind.PROPERTY
+                    && in.accept(kind.keywords().toLowerCase(Locale.ROOT))) return kind;
         }
         return null;
     }

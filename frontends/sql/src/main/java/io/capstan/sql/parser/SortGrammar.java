@@ -17,11 +17,14 @@ final class SortGrammar {
         return in.acceptPhrase("order", "by") ? in.list(SortGrammar::sortKey) : List.of();
     }
 
+    static SourceExpr columnOrExpression(Tokens in) {
+        return in.at("(")
+                ? in.parenthesized(ExpressionGrammar::withText)
+                : ExpressionGrammar.withText(in, SortGrammar::columnOrCall);
+    }
+
     static IndexElement indexElement(Tokens in) {
-        SourceExpr key =
-                in.at("(")
-                        ? in.parenthesized(ExpressionGrammar::withText)
-                        : ExpressionGrammar.withText(in, SortGrammar::columnOrCall);
+        SourceExpr key = columnOrExpression(in);
         QualifiedName collation = in.accept("collate") ? NameGrammar.qualified(in) : null;
         QualifiedName operatorClass =
                 in.current().isName() && !atNullsOrder(in) ? NameGrammar.qualified(in) : null;

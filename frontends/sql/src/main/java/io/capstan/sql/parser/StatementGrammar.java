@@ -41,7 +41,9 @@ final class StatementGrammar {
             case "close" -> CursorGrammar.close(in);
             case "do" -> RoutineGrammar.doBlock(in);
             case "call" -> RoutineGrammar.call(in);
-            case "checkpoint", "cluster", "import", "load", "reassign", "security" ->
+            case "checkpoint" -> CommandGrammar.checkpoint(in);
+            case "cluster" -> CommandGrammar.cluster(in);
+            case "import", "load", "reassign", "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);
         };

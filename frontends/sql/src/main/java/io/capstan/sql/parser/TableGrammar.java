@@ -144,16 +144,20 @@ final class TableGrammar {
         TableClauses.OnCommit onCommit = onCommit();
         if (in.accept("tablespace")) defaultTablespace(in);
         in.expect("as");
-        in.refuse("execute", "CREATE TABLE AS EXECUTE");
-        return new Ddl.CreateTableAs(
-                name,
-                ifNotExists,
-                persistence,
-                names,
-                options,
-                QueryGrammar.query(in),
-                withData(in),
-                onCommit);
+        Command.Execute execute =
+                in.at("execute") ? (Command.Execute) CommandGrammar.execute(in) : null;
+        Query query = execute == null ? QueryGrammar.query(in) : Query.from(name, List.of());
+        var table =
+                new Ddl.CreateTableAs(
+                        name,
+                        ifNotExists,
+                        persistence,
+                        names,
+                        options,
+                        query,
+                        withData(in),
+                        onCommit);
+        return execute == null ? table : new Command.CreateTableAsExecute(table, execute);
     }
 
     static boolean withData(Tokens in) {

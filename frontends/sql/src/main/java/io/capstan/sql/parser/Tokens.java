@@ -29,6 +29,8 @@ final class Tokens {
     private int consumedCount;
     private final Fingerprint fingerprint = new Fingerprint();
 
+    private final List<String> tablesRead = new ArrayList<>();
+
     Tokens(String text, Consumer<Notice> notices) {
         this.text = text;
         this.lexer = new Lexer(text, notices);
@@ -42,6 +44,11 @@ final class Tokens {
     /// Those of the statement so far.
     List<TableGrammar.Into> intoClauses() {
         return intoClauses;
+    }
+
+    /// The unqualified names in FROM so far.
+    List<String> tablesRead() {
+        return tablesRead;
     }
 
     Token current() {

@@ -17,6 +17,7 @@ final class SchemaObjectCodec {
             // 45 to 49: triggers and views
 
             // 50 to 54: tables
+            case StatisticsObject.TAG -> StatisticsObject.read(oid, in);
 
             // 55 to 64: privileges
 

@@ -1,21 +1,31 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.version.Conflict;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TypeResolver;
+import io.capstan.sql.binder.VariableValues;
+import io.capstan.sql.binder.Variables;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Query;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// PREPARE, EXECUTE and DEALLOCATE. They share their names with the protocol's statements.
@@ -64,6 +74,56 @@ record NamedStatements(EngineSession session) {
                 plan.columns(),
                 plan.rowPlan(),
                 _ -> plan.run(arguments(execute, found.parameterTypes())));
+    }
+
+    /// The statement with the prepared query, whose parameters become the context's variables.
+    Ddl.CreateTableAs withQuery(Command.CreateTableAsExecute create) {
+        PreparedStatement found = session.preparedStatements().get(create.execute().name());
+        if (found == null) throw undefined(create.execute().name());
+        if (!(found instanceof PlannedStatement prepared
+                && prepared.statement() instanceof Query query))
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+        List<SqlType> types = found.parameterTypes();
+        @Nullable Object[] values = arguments(create.execute(), types);
+        var constants =
+                new ParameterConstants(
+                        IntStream.range(0, values.length)
+                                .mapToObj(i -> new Constant(values[i], types.get(i)))
+                                .toList());
+        session.context().useVariables(new VariableValues(constants, () -> new Object[0]));
+        Ddl.CreateTableAs table = create.table();
+        return new Ddl.CreateTableAs(
+                table.name(),
+                table.ifNotExists(),
+                table.persistence(),
+                table.columns(),
+                table.options(),
+                query,
+                table.withData(),
+                table.onCommit());
+    }
+
+    private record ParameterConstants(List<Constant> values) implements Variables {
+        @Override
+        public Conflict conflict() {
+            return Conflict.USE_COLUMN;
+        }
+
+        @Override
+        public boolean declares(List<String> parts) {
+            return parts.getFirst().matches("\\$\\d+");
+        }
+
+        @Override
+        public Expression value(List<String> parts) {
+            return values.get(Integer.parseInt(parts.getFirst().substring(1)) - 1);
+        }
+
+        @Override
+        public Optional<Relation> table(String name) {
+            return Optional.empty();
+        }
     }
 
     private @Nullable Object[] arguments(Command.Execute execute, List<SqlType> types) {

@@ -288,4 +288,8 @@ final class PlannedStatement implements PreparedStatement {
                 .map(column -> new SqlType.Field(column.name(), column.type()))
                 .toList();
     }
+
+    Statement statement() {
+        return statement;
+    }
 }

@@ -11,10 +11,12 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.RoleStatement;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.syntax.TuningDdl;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -36,7 +38,7 @@ record StatementPlanner(
     static boolean needsStore(Statement statement) {
         return switch (statement) {
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
-            case Command.CopyTableTo _ -> true;
+            case Command.CopyTableTo _, Command.CreateTableAsExecute _ -> true;
             case Command.Do _, Command.Call _ -> true;
             case Command.Discard discard -> discard.target() == Command.DiscardTarget.TEMP;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
@@ -52,6 +54,8 @@ record StatementPlanner(
             case Query _, Dml _ -> rowPlan(statement);
             case Ddl ddl ->
                     values -> {
+                        if (ddl instanceof TuningDdl.Cluster cluster && cluster.table() == null)
+                            session.context().state().requireNoBlock("CLUSTER");
                         session.context().useVariables(new VariableValues(variables, () -> values));
                         return changeSchema(ddl);
                     };
@@ -95,6 +99,10 @@ record StatementPlanner(
             }
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
+            // A commit is durable when it returns.
+            case Command.Checkpoint _ -> action("CHECKPOINT", () -> {});
+            case Command.CreateTableAsExecute create ->
+                    _ -> changeSchema(new NamedStatements(session).withQuery(create));
             case Command.Check check -> new CheckCommand(context, check);
             case Command.Split split -> new SplitCommand(context, split, binder());
             case Command.ShowRanges show -> new RangesCommand(context, show);
@@ -182,6 +190,9 @@ record StatementPlanner(
         if (statement instanceof Command.Execute execute)
             return new NamedStatements(session).plan(execute, explanation::of);
         if (statement instanceof Command.DeclareCursor declare) statement = declare.query();
+        if (statement instanceof MaterializedViewDdl.Create create) statement = create.table();
+        if (statement instanceof Ddl.CreateTableAs create && !explanation.runsTheStatement())
+            statement = create.query();
         if (statement instanceof Query || statement instanceof Dml)
             return explanation.of(rowPlan(statement));
         throw SqlException.unsupported("EXPLAIN of this kind of statement");

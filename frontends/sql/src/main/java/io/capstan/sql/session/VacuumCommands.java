@@ -2,28 +2,37 @@ package io.capstan.sql.session;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Option;
-import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 
 /// VACUUM and ANALYZE. The store collects old row versions itself, so all that VACUUM has to remove
 /// is what dropped, truncated and rewritten tables have left.
 record VacuumCommands(SessionContext context) {
+    /// All but ANALYZE and VERBOSE say how to treat PostgreSQL's pages, and have no effect.
+    private static final String VACUUM_OPTIONS =
+            "analyze|verbose|skip_locked|full|freeze|disable_page_skipping|index_cleanup|process_toast|truncate|parallel";
+
     void vacuum(Command.Vacuum vacuum) {
         context.state().requireNoBlock("VACUUM");
         context.access().requireDatabaseAdministrator();
-        requireOnly("analyze", "VACUUM", vacuum.options());
+        requireKnown(VACUUM_OPTIONS, "VACUUM", vacuum.options());
+        boolean analyzes = isOn("analyze", vacuum.options());
+        if (!analyzes && vacuum.tables().stream().anyMatch(table -> !table.columns().isEmpty()))
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "ANALYZE option must be specified when a column list is provided");
         List<Relation> named = find(vacuum.tables());
-        if (isOn(vacuum.options())) analyze(named, false);
+        if (analyzes) analyze(named, isOn("verbose", vacuum.options()));
         context.statistics().removeUnused();
         // Storage that a table has left behind belongs to no table any more.
         if (vacuum.tables().isEmpty() && !new StorageCleaner(context.database()).removeGarbage())
@@ -32,8 +41,8 @@ record VacuumCommands(SessionContext context) {
     }
 
     void analyze(Command.Analyze analyze) {
-        requireOnly("verbose", "ANALYZE", analyze.options());
-        analyze(find(analyze.tables()), isOn(analyze.options()));
+        requireKnown("verbose|skip_locked", "ANALYZE", analyze.options());
+        analyze(find(analyze.tables()), isOn("verbose", analyze.options()));
     }
 
     /// Without names, all tables of the database.
@@ -80,26 +89,52 @@ record VacuumCommands(SessionContext context) {
         context.settings().notice(new Notice(Notice.Severity.INFO, state, text, null, null));
     }
 
-    private static boolean isOn(List<Option> options) {
-        return !options.isEmpty() && ExplainCommand.isOn(options.getLast());
+    private static boolean isOn(String name, List<Option> options) {
+        return options.reversed().stream()
+                .filter(option -> option.name().equals(name))
+                .findFirst()
+                .filter(ExplainCommand::isOn)
+                .isPresent();
     }
 
-    private static void requireOnly(String name, String command, List<Option> options) {
+    private static void requireKnown(String names, String command, List<Option> options) {
         for (Option option : options) {
-            if (!option.name().equals(name))
-                throw SqlException.unsupported(
-                                command + " " + option.name().toUpperCase(Locale.ROOT))
+            if (!option.name().matches(names))
+                throw SqlErrors.of(
+                                SqlState.SYNTAX_ERROR,
+                                "unrecognized %s option \"%s\"",
+                                command,
+                                option.name())
                         .at(option.position());
         }
     }
 
-    private List<Relation> find(List<QualifiedName> tables) {
+    private List<Relation> find(List<Command.AnalyzedTable> tables) {
         context.transaction().verifyCatalog();
-        return tables.stream()
-                .map(table ->
-                        context.names()
-                                .relation(table.schema(), table.name())
-                                .orElseThrow(() -> CatalogNamespace.undefinedRelation(table)))
-                .toList();
+        return tables.stream().map(this::find).toList();
+    }
+
+    /// One sample serves all columns, so all are analyzed whichever the statement names.
+    private Relation find(Command.AnalyzedTable table) {
+        Relation found =
+                context.names()
+                        .relation(table.name().schema(), table.name().name())
+                        .orElseThrow(() -> CatalogNamespace.undefinedRelation(table.name()));
+        for (String name : table.columns()) {
+            if (found.columns().stream()
+                    .noneMatch(column -> !column.hidden() && column.name().equals(name)))
+                throw SqlErrors.of(
+                        SqlState.UNDEFINED_COLUMN,
+                        "column \"%s\" of relation \"%s\" does not exist",
+                        name,
+                        found.name());
+            if (Collections.frequency(table.columns(), name) > 1)
+                throw SqlErrors.of(
+                        SqlState.DUPLICATE_COLUMN,
+                        "column \"%s\" of relation \"%s\" appears more than once",
+                        name,
+                        found.name());
+        }
+        return found;
     }
 }

@@ -47,7 +47,8 @@ public sealed interface Command extends Statement {
     record Explain(Statement statement, List<Option> options) implements Command {}
 
     /// COPY ... FROM STDIN.
-    record CopyFrom(QualifiedName table, List<String> columns, List<Option> options)
+    record CopyFrom(
+            QualifiedName table, List<String> columns, List<Option> options, @Nullable Expr where)
             implements Command {}
 
     /// COPY ... TO STDOUT of a [Query] or [Dml].
@@ -61,7 +62,16 @@ public sealed interface Command extends Statement {
     record Lock(List<QualifiedName> tables, TableLockMode mode, boolean waits) implements Command {}
 
     /// VACUUM.
-    record Vacuum(List<QualifiedName> tables, List<Option> options) implements Command {}
+    record Vacuum(List<AnalyzedTable> tables, List<Option> options) implements Command {}
+
+    /// A table of VACUUM or ANALYZE, with the columns that the statement names.
+    record AnalyzedTable(QualifiedName name, List<String> columns) {}
+
+    /// CHECKPOINT.
+    record Checkpoint() implements Command {}
+
+    /// `CREATE TABLE ... AS EXECUTE`. The query of `table` is only a placeholder.
+    record CreateTableAsExecute(Ddl.CreateTableAs table, Execute execute) implements Command {}
 
     /// CHECK TABLE, or without tables CHECK DATABASE.
     record Check(List<QualifiedName> tables, boolean verbose) implements Command {}
@@ -73,7 +83,7 @@ public sealed interface Command extends Statement {
     record ShowRanges(Ddl.ObjectKind kind, QualifiedName name) implements Command {}
 
     /// ANALYZE.
-    record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
+    record Analyze(List<AnalyzedTable> tables, List<Option> options) implements Command {}
 
     /// DECLARE.
     record DeclareCursor(String name, Query query, CursorOptions options, String text)

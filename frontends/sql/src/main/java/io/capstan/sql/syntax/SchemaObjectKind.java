@@ -14,6 +14,7 @@ public enum SchemaObjectKind {
     ROUTINE("pg_proc", 1255, Naming.WITH_ARGUMENTS),
     TRIGGER("pg_trigger", 2620, Naming.ON_RELATION),
     POLICY("pg_policy", 3256, Naming.ON_RELATION),
+    STATISTICS("pg_statistic_ext", 3381, Naming.IN_SCHEMA),
     EXTENSION("pg_extension", 3079, Naming.IN_DATABASE),
     TEXT_SEARCH_CONFIGURATION("pg_ts_config", 3602, Naming.IN_SCHEMA),
     TEXT_SEARCH_DICTIONARY("pg_ts_dict", 3600, Naming.IN_SCHEMA),
@@ -60,6 +61,6 @@ public enum SchemaObjectKind {
 
     /// As in a message.
     public String noun() {
-        return keywords().toLowerCase(Locale.ROOT);
+        return this == STATISTICS ? "statistics object" : keywords().toLowerCase(Locale.ROOT);
     }
 }

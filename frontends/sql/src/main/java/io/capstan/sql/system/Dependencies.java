@@ -60,7 +60,7 @@ final class Dependencies {
         objects.tables().forEach(this::addTable);
         objects.indexes().forEach(this::addIndex);
         objects.constraints().forEach(this::addConstraint);
-        objects.views().forEach(this::addView);
+        objects.storedQueries().forEach(this::addView);
         catalog.objects().forEach(this::addObject);
         objects.session().objectUses().forEach(this::addUse);
         return rows.stream();

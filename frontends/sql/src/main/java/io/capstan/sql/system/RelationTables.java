@@ -92,7 +92,12 @@ final class RelationTables {
                                         ? table.definition().lastColumnNumber()
                                         : PgAttributeRow.of(objects, row).count())
                 .column("relchecks", INT2, RelationTables::checkCount)
-                .column("relhasrules", BOOL, row -> row instanceof RelationInfo.View)
+                .column(
+                        "relhasrules",
+                        BOOL,
+                        row ->
+                                row instanceof RelationInfo.View
+                                        || row.kind() == RelationInfo.Kind.MATERIALIZED_VIEW)
                 .lookup("relhastriggers", BOOL, RelationTables::hasTriggers)
                 .lookup(
                         "relhassubclass",

@@ -40,6 +40,7 @@ public final class SystemCatalog {
         // Tables
         all.addAll(ConstraintTables.all());
         all.addAll(PartitionTables.all());
+        all.add(StatisticsObjectTables.pgStatisticExt());
 
         // Privileges
         all.addAll(ServerTables.all());

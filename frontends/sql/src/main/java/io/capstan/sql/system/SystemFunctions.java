@@ -55,6 +55,16 @@ public final class SystemFunctions {
                 (objects, a) ->
                         objects.constraint(a.int8(0)).map(printer(objects, a, 1)::constraint));
         add(
+                "pg_get_statisticsobjdef(oid) text",
+                (objects, a) ->
+                        StatisticsObjectTables.find(objects, a.int8(0))
+                                .map(found -> StatisticsObjectTables.definition(objects, found)));
+        add(
+                "pg_get_statisticsobjdef_columns(oid) text",
+                (objects, a) ->
+                        StatisticsObjectTables.find(objects, a.int8(0))
+                                .map(found -> StatisticsObjectTables.keys(objects, found)));
+        add(
                 "pg_relation_is_updatable(regclass, bool) int4",
                 (objects, a) ->
                         objects.relation(a.int8(0))
@@ -197,10 +207,7 @@ public final class SystemFunctions {
     /// psql's queries name these. No oid belongs to an object of the kinds they describe.
     private void addAbsentFeatures() {
         for (String call :
-                List.of(
-                        "pg_get_statisticsobjdef_columns(oid)",
-                        "pg_get_function_sqlbody(oid)",
-                        "shobj_description(oid, name)")) {
+                List.of("pg_get_function_sqlbody(oid)", "shobj_description(oid, name)")) {
             add(call + " text", (_, _) -> Optional.empty());
         }
         for (String kind : List.of("statistics_obj", "ts_config", "conversion", "opfamily")) {

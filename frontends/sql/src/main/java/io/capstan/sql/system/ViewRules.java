@@ -17,7 +17,7 @@ final class ViewRules {
     private ViewRules() {}
 
     static SystemTable<?> pgRewrite() {
-        return SystemTable.inPgCatalog("pg_rewrite", PG_REWRITE, CatalogObjects::views)
+        return SystemTable.inPgCatalog("pg_rewrite", PG_REWRITE, CatalogObjects::storedQueries)
                 .column("oid", OID, view -> oid(view.oid()))
                 .constant("rulename", NAME, "_RETURN")
                 .column("ev_class", OID, RelationInfo::oid)
@@ -35,6 +35,6 @@ final class ViewRules {
     }
 
     static Optional<RelationInfo.View> viewOf(CatalogObjects objects, long ruleOid) {
-        return objects.views().filter(view -> oid(view.oid()) == ruleOid).findFirst();
+        return objects.storedQueries().filter(view -> oid(view.oid()) == ruleOid).findFirst();
     }
 }

@@ -53,7 +53,7 @@ public final class ObjectUses {
     /// The same, and the columns, relations and primary keys that views need.
     public static List<ObjectUse> withRelations(CatalogNamespace names) {
         var uses = new ObjectUses(names);
-        names.catalog().views().forEach(uses::addRelations);
+        names.catalog().storedQueries().forEach(uses::addRelations);
         uses.found.addAll(in(names));
         return List.copyOf(uses.found);
     }

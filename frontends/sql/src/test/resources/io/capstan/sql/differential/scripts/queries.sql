@@ -45,3 +45,5 @@ WITH walk (n) AS (SELECT 0) SEARCH DEPTH FIRST BY n SET s SELECT * FROM walk;
 CREATE VIEW walks AS WITH RECURSIVE walk AS (SELECT * FROM edges WHERE a = 1 UNION ALL SELECT e.* FROM edges e, walk w WHERE e.a = w.b) CYCLE a SET again USING path SELECT a, b, again FROM walk;
 SELECT * FROM walks;
 SELECT length(pg_get_viewdef('walks')) > 0;
+WITH RECURSIVE a AS (SELECT * FROM b), b (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM b, c WHERE n < m), c AS (SELECT 3 AS m) SELECT * FROM a;
+WITH RECURSIVE a (n) AS (SELECT 1 UNION SELECT * FROM b), b AS (SELECT * FROM a) SELECT * FROM a;

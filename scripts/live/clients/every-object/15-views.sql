@@ -1,0 +1,11 @@
+CREATE TABLE shop_orders (id int PRIMARY KEY, city text, amount int, parent int);
+INSERT INTO shop_orders VALUES (1, 'Oslo', 5, NULL), (2, 'Rome', 7, 1);
+CREATE VIEW small_orders WITH (security_barrier) AS SELECT id, amount FROM shop_orders WHERE amount < 10 WITH LOCAL CHECK OPTION;
+ALTER VIEW small_orders ALTER amount SET DEFAULT 1;
+CREATE MATERIALIZED VIEW city_totals AS SELECT city, sum(amount) AS total FROM shop_orders GROUP BY city;
+CREATE UNIQUE INDEX ON city_totals (city);
+COMMENT ON MATERIALIZED VIEW city_totals IS 'refreshed at night';
+CREATE MATERIALIZED VIEW best_cities AS SELECT city FROM city_totals WHERE total > 5;
+CREATE MATERIALIZED VIEW not_yet WITH (fillfactor = 70) AS SELECT id FROM shop_orders WITH NO DATA;
+CREATE STATISTICS order_places (ndistinct) ON city, amount FROM shop_orders;
+ALTER STATISTICS order_places SET STATISTICS 20;
