@@ -9,17 +9,16 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.security.AuditLog;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,11 +35,8 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
     }
 
     @Override
-    public void require(Grant needed) {
-        Optional<String> denial = security.access().denial(caller, needed);
-        if (denial.isPresent())
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied: " + denial.get());
+    public void auditRefusal(String description) {
+        security.audit().record(AuditLog.Event.REQUEST_REFUSED, caller, description);
     }
 
     @Override
@@ -48,26 +44,26 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
         try (CapstanClient client =
                 CapstanClient.builder()
                         .buildFor(
-                                security.access().actingAs(caller, node),
+                                security.access().actingAs(actor(), node),
                                 () -> TraceContext.NONE)) {
             client.changeRoles(changes);
         } catch (CapstanException e) {
             throw new SqlException(
                     e.code()
-                            .map(ClusterAccessPolicy::state)
+                            .map(SessionRoles::stateOf)
                             .orElse(SqlState.TRANSACTION_RESOLUTION_UNKNOWN),
                     String.valueOf(e.getMessage()));
         }
     }
 
-    private static SqlState state(ErrorCode code) {
-        return switch (code) {
-            case PERMISSION_DENIED -> SqlState.INSUFFICIENT_PRIVILEGE;
-            case UNKNOWN_ROLE -> SqlState.UNDEFINED_OBJECT;
-            case ROLE_EXISTS -> SqlState.DUPLICATE_OBJECT;
-            case MALFORMED, VALUE_TOO_LARGE -> SqlState.INVALID_PARAMETER_VALUE;
-            default -> SqlState.CANNOT_CONNECT_NOW;
-        };
+    /// The cluster knows neither CREATEROLE nor SET ROLE, so the node acts for such a user.
+    private Caller actor() {
+        if (security.roles()
+                .permissions(caller.user())
+                .filter(held -> held.include(Grant.EVERYTHING))
+                .isPresent()) return caller;
+        auditSchemaChange("a change of roles");
+        return Caller.INTERNAL;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.capstan.server.postgres;
 
 import io.capstan.core.access.Roles;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -10,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/// Removes the stored settings of the roles that `capstan user drop` or the Java client has
-/// dropped. SQL's DROP ROLE does that itself.
+/// Removes the stored settings and the privileges of the roles that `capstan user drop` or the Java
+/// client has dropped. SQL's DROP ROLE does that itself.
 record RoleSettingsCleanup(Engine engine, KvDatabase store, Supplier<Roles> roles)
         implements WaitLimit {
     private static final Duration PAUSE = Duration.ofSeconds(10);
@@ -29,7 +30,7 @@ record RoleSettingsCleanup(Engine engine, KvDatabase store, Supplier<Roles> role
             try {
                 engine.forgetRoles(store, left, this);
                 return;
-            } catch (KvException _) {
+            } catch (KvException | SqlException _) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
             // A role that was created again meanwhile may have new settings.
@@ -38,7 +39,7 @@ record RoleSettingsCleanup(Engine engine, KvDatabase store, Supplier<Roles> role
         System.getLogger("capstan.sql")
                 .log(
                         System.Logger.Level.WARNING,
-                        "stored settings of the dropped roles {0} may remain; see"
+                        "stored settings and privileges of the dropped roles {0} may remain; see"
                                 + " pg_db_role_setting",
                         dropped);
     }

@@ -134,6 +134,8 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
                     (set.canLogIn() ? "allow" : "forbid") + " logins of " + role;
             case RoleChange.SetPassword set ->
                     (set.password().isPresent() ? "set" : "remove") + " the password of " + role;
+            case RoleChange.SetAttribute set ->
+                    (set.value().isPresent() ? "set " : "remove ") + set.name() + " of " + role;
             case RoleChange.AddGrant add -> "grant " + add.grant() + " to " + role;
             case RoleChange.RemoveGrant remove -> "revoke " + remove.grant() + " from " + role;
             case RoleChange.RemoveExactGrant remove ->

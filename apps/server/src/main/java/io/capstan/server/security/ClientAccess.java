@@ -50,7 +50,7 @@ public final class ClientAccess implements AccessControl {
 
     private final RoleCache roles;
     private final AuditLog audit;
-    private final SqlFeedGrants sqlFeeds = new SqlFeedGrants();
+    private final SqlFeedGrants sqlFeeds;
 
     /// A client may have reached this node under several addresses; its newest login counts.
     private final Map<NodeId, List<Session>> sessions = new ConcurrentHashMap<>();
@@ -62,6 +62,7 @@ public final class ClientAccess implements AccessControl {
     ClientAccess(RoleCache roles, AuditLog audit) {
         this.roles = roles;
         this.audit = audit;
+        this.sqlFeeds = new SqlFeedGrants(roles::current);
     }
 
     /// `listener` learns of the roles that native clients drop through this node. It must not wait.

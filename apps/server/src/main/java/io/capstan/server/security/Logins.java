@@ -12,6 +12,8 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.telemetry.LatestStatus;
+import io.capstan.sql.access.RoleDefinitions;
+import io.capstan.sql.type.time.DateTimes;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -117,7 +119,7 @@ public final class Logins {
     /// Checks the limit and counts in one step, so that parallel connections get no more guesses.
     private synchronized void decide(Caller caller, boolean proved) {
         requireUnthrottled(caller);
-        if (proved) return;
+        if (proved && !hasExpired(caller.user())) return;
         throttle.failed(caller, System.nanoTime());
         throw refusal(
                 caller,
@@ -125,6 +127,14 @@ public final class Logins {
                         + caller.user()
                         + "; check both, or have an administrator run: capstan user password "
                         + caller.user());
+    }
+
+    /// VALID UNTIL ends a password, but no certificate.
+    private boolean hasExpired(String user) {
+        String until = roles.current().attributes(user).get(RoleDefinitions.VALID_UNTIL);
+        return until != null
+                && Long.parseLong(until)
+                        < DateTimes.fromUnixMicros(System.currentTimeMillis() * 1000);
     }
 
     private synchronized void requireUnthrottled(Caller caller) {

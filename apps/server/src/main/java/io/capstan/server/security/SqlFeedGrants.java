@@ -7,10 +7,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Roles;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.access.FeedRights;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.transaction.KeyspaceNames;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a user follow the feed of a SQL table with the grant that `SELECT` needs. A poll names only
@@ -41,13 +44,18 @@ public final class SqlFeedGrants {
     private record Storage(String keyspace, int id) {}
 
     /// Storage that was given up stays for a minute, so that its feed can reach its end.
-    private record Owner(String grantName, long seenNanos) {}
+    private record Owner(String grantName, int tableOid, SqlCatalog catalog, long seenNanos) {}
 
-    private record Copy(Map<Storage, Owner> owners, long readNanos) {}
+    private record Copy(Map<Storage, Owner> owners, SqlCatalog catalog, long readNanos) {}
 
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
     private volatile @Nullable CapstanClient client;
+    private final Supplier<Roles> roles;
+
+    SqlFeedGrants(Supplier<Roles> roles) {
+        this.roles = roles;
+    }
 
     /// Until this is called, only `read` on `*` allows such feeds.
     public void readCatalogsWith(CapstanClient own) {
@@ -64,7 +72,12 @@ public final class SqlFeedGrants {
     Optional<Outcome.Refused> refusal(
             String user, Permissions permissions, String keyspace, KeyRange keys) {
         String database = KeyspaceNames.databaseOf(keyspace).orElseThrow();
-        if (!readsSomethingIn(database, permissions))
+        boolean readsByName = readsSomethingIn(database, permissions);
+        if (readsByName && isCatalog(keyspace, keys)) return Optional.empty();
+        Copy copy = copyOf(database);
+        if (copy == null) return unknownTable();
+        if (!readsByName
+                && !FeedRights.of(user, roles.get(), database, copy.catalog()).maySelectAny())
             return denied(
                     "user "
                             + user
@@ -75,16 +88,34 @@ public final class SqlFeedGrants {
                             + "/SCHEMA/TABLE' --to "
                             + user);
         if (isCatalog(keyspace, keys)) return Optional.empty();
-        Owner owner = ownersIn(database).get(storageOf(keyspace, keys).orElseThrow());
-        if (owner == null)
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.NOT_READY,
-                            "this node does not know which SQL table has these rows; retry"));
+        Owner owner = copy.owners().get(storageOf(keyspace, keys).orElseThrow());
+        if (owner == null) return unknownTable();
+        FeedRights rights =
+                FeedRights.of(
+                        user,
+                        roles.get(),
+                        database,
+                        copy.catalog().entry(owner.tableOid()).isPresent()
+                                ? copy.catalog()
+                                : owner.catalog());
+        if (rights.isLimitedByPolicies(owner.tableOid()))
+            return denied(
+                    "row-level security hides rows of "
+                            + owner.grantName()
+                            + " from user "
+                            + user
+                            + ", and a feed would show them; follow it as a role with BYPASSRLS");
         Grant needed = Grant.on(Privilege.READ, owner.grantName());
-        return permissions.include(needed)
+        return permissions.include(needed) || rights.maySelect(owner.tableOid())
                 ? Optional.empty()
                 : denied(Permissions.denial(user, needed));
+    }
+
+    private static Optional<Outcome.Refused> unknownTable() {
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.NOT_READY,
+                        "this node does not know which SQL table has these rows; retry"));
     }
 
     private static Optional<Outcome.Refused> denied(String why) {
@@ -120,12 +151,12 @@ public final class SqlFeedGrants {
     }
 
     /// It runs on the node's loop, so it never waits for the catalog.
-    private Map<Storage, Owner> ownersIn(String database) {
+    private @Nullable Copy copyOf(String database) {
         Copy copy = copies.get(database);
         long age = copy == null ? Long.MAX_VALUE : System.nanoTime() - copy.readNanos();
         if (age > REFRESH_NANOS && reading.add(database))
             Thread.ofVirtual().name("sql-feed-grants").start(() -> read(database));
-        return copy == null || age > MAX_AGE_NANOS ? Map.of() : copy.owners();
+        return age > MAX_AGE_NANOS ? null : copy;
     }
 
     private void read(String database) {
@@ -151,7 +182,8 @@ public final class SqlFeedGrants {
 
     private Copy updated(String database, SqlCatalog catalog, long now) {
         Map<Storage, Owner> owners =
-                new HashMap<>(copies.getOrDefault(database, new Copy(Map.of(), now)).owners());
+                new HashMap<>(
+                        copies.getOrDefault(database, new Copy(Map.of(), catalog, now)).owners());
         owners.values().removeIf(owner -> now - owner.seenNanos() > 60 * REFRESH_NANOS);
         for (TableDefinition table : catalog.tables()) {
             String keyspace = table.storage().keyspace().name();
@@ -163,8 +195,8 @@ public final class SqlFeedGrants {
                             KeyspaceNames.isDirectory(keyspace)
                                     ? WHOLE_KEYSPACE
                                     : table.storage().id()),
-                    new Owner(name, now));
+                    new Owner(name, table.oid(), catalog, now));
         }
-        return new Copy(owners, now);
+        return new Copy(owners, catalog, now);
     }
 }

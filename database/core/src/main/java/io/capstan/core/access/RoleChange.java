@@ -16,6 +16,9 @@ public sealed interface RoleChange {
     /// Without a password, only a certificate proves the user.
     record SetPassword(String role, Optional<PasswordVerifier> password) implements RoleChange {}
 
+    /// Sets or removes one of the [Roles#attributes]. It needs cluster version 12.
+    record SetAttribute(String role, String name, Optional<String> value) implements RoleChange {}
+
     record AddGrant(String role, Grant grant) implements RoleChange {}
 
     /// Also removes the narrower grants of the same privilege.

@@ -2,15 +2,23 @@ package io.capstan.core.access;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// All roles of a cluster at one time. Immutable.
 public final class Roles {
+    /// The attribute of a role that has only its own grants, whatever it is a member of.
+    public static final String NO_INHERIT = "noinherit";
+
+    /// Followed by a role's name: the attribute of a member who may grant that membership.
+    public static final String ADMIN_OF = "admin of ";
+
     /// Those of a new cluster.
     public static final Roles INITIAL =
             new Roles(
@@ -24,8 +32,26 @@ public final class Roles {
 
     private final SortedMap<String, Role> byName = new TreeMap<>();
 
+    private final SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
+
     public Roles(Collection<Role> roles) {
+        this(roles, new TreeMap<>());
+    }
+
+    public Roles(Collection<Role> roles, SortedMap<String, SortedMap<String, String>> attributes) {
         for (Role role : roles) byName.put(role.name(), role);
+        attributes.forEach((name, own) -> this.attributes.put(name, new TreeMap<>(own)));
+    }
+
+    /// What SQL says of a role beyond its login and grants, such as `createdb`, by name.
+    public SortedMap<String, String> attributes(String name) {
+        return Collections.unmodifiableSortedMap(
+                attributes.getOrDefault(name, Collections.emptySortedMap()));
+    }
+
+    /// The role itself, and those whose grants it has.
+    public List<Role> withEffective(String name) {
+        return reachable(byName, name, role -> !attributes(role.name()).containsKey(NO_INHERIT));
     }
 
     /// Ordered by name.
@@ -49,18 +75,24 @@ public final class Roles {
 
     /// The same among roles that are being edited.
     public static List<Role> withInherited(Map<String, Role> byName, String name) {
+        return reachable(byName, name, role -> true);
+    }
+
+    private static List<Role> reachable(
+            Map<String, Role> byName, String name, Predicate<Role> inherits) {
         Map<String, Role> found = new LinkedHashMap<>();
         ArrayDeque<String> open = new ArrayDeque<>(List.of(name));
         while (!open.isEmpty()) {
             Role next = byName.get(open.remove());
-            if (next != null && found.put(next.name(), next) == null) open.addAll(next.memberOf());
+            if (next != null && found.put(next.name(), next) == null && inherits.test(next))
+                open.addAll(next.memberOf());
         }
         return List.copyOf(found.values());
     }
 
     public Permissions permissions(String name) {
         return new Permissions(
-                withInherited(name).stream()
+                withEffective(name).stream()
                         .flatMap(role -> role.grants().stream())
                         .distinct()
                         .toList());

@@ -1,6 +1,7 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.access.RoleChange;
+import java.util.Optional;
 
 /// Encodes one change of a role.
 enum RoleChangeCodec implements Codec<RoleChange> {
@@ -15,6 +16,7 @@ enum RoleChangeCodec implements Codec<RoleChange> {
     private static final int ADD_MEMBERSHIP = 7;
     private static final int REMOVE_MEMBERSHIP = 8;
     private static final int REMOVE_EXACT_GRANT = 9;
+    private static final int SET_ATTRIBUTE = 10;
 
     @Override
     public void write(RoleChange value, WireWriter out) {
@@ -25,6 +27,10 @@ enum RoleChangeCodec implements Codec<RoleChange> {
             case RoleChange.SetLogin set -> out.u8(SET_LOGIN).bool(set.canLogIn());
             case RoleChange.SetPassword set ->
                     RoleCodec.writePassword(set.password(), out.u8(SET_PASSWORD));
+            case RoleChange.SetAttribute set -> {
+                out.u8(SET_ATTRIBUTE).text(set.name()).bool(set.value().isPresent());
+                set.value().ifPresent(out::text);
+            }
             case RoleChange.AddGrant add -> RoleCodec.writeGrant(add.grant(), out.u8(ADD_GRANT));
             case RoleChange.RemoveGrant remove ->
                     RoleCodec.writeGrant(remove.grant(), out.u8(REMOVE_GRANT));
@@ -45,6 +51,9 @@ enum RoleChangeCodec implements Codec<RoleChange> {
             case DROP -> new RoleChange.Drop(role, in.bool());
             case SET_LOGIN -> new RoleChange.SetLogin(role, in.bool());
             case SET_PASSWORD -> new RoleChange.SetPassword(role, RoleCodec.readPassword(in));
+            case SET_ATTRIBUTE ->
+                    new RoleChange.SetAttribute(
+                            role, in.text(), in.bool() ? Optional.of(in.text()) : Optional.empty());
             case ADD_GRANT -> new RoleChange.AddGrant(role, RoleCodec.readGrant(in));
             case REMOVE_GRANT -> new RoleChange.RemoveGrant(role, RoleCodec.readGrant(in));
             case REMOVE_EXACT_GRANT ->

@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
@@ -220,7 +221,12 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.RemoveNode(NodeId node) -> jobAnswer(new Work.Remove(node));
                     case AdminOperation.RaiseVersion(int version) ->
                             VersionRaise.refusal(catalog, members, alive, version);
-                    case AdminOperation.ChangeRoles _ -> Optional.empty();
+                    case AdminOperation.ChangeRoles roles ->
+                            roles.changes().stream()
+                                            .anyMatch(RoleChange.SetAttribute.class::isInstance)
+                                    ? catalog.versionRefusal(
+                                            Feature.SQL_OBJECTS, "an attribute of a role")
+                                    : Optional.empty();
                 };
         if (atOnce.isPresent()) return Optional.of(atOnce.get());
         if (pending.size() < MAX_PENDING && calls.hasRoom() && tries <= MAX_ATTEMPTS)

@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.core.roles.RoleEditor;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.CatalogKeys;

@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.core.roles.RoleEditor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;

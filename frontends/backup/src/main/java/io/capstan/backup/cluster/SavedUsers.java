@@ -65,6 +65,11 @@ public record SavedUsers(Roles roles) {
         for (Role role : missing) changes.add(new RoleChange.Create(role.name(), role.canLogIn()));
         for (Role role : missing) {
             changes.add(new RoleChange.SetPassword(role.name(), role.password()));
+            roles.attributes(role.name())
+                    .forEach((name, value) ->
+                            changes.add(
+                                    new RoleChange.SetAttribute(
+                                            role.name(), name, Optional.of(value))));
             for (Grant grant : role.grants())
                 changes.add(new RoleChange.AddGrant(role.name(), grant));
             for (String other : role.memberOf())

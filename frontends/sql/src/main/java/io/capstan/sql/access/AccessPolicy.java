@@ -1,6 +1,5 @@
 package io.capstan.sql.access;
 
-import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
@@ -11,14 +10,13 @@ public interface AccessPolicy {
     /// The node's present copy.
     Roles roles();
 
-    /// Fails with 42501 unless the session's user has the grant.
-    void require(Grant needed);
-
-    /// Applies all changes or none, as the session's user.
+    /// Applies all changes or none. The engine has checked that the session may make them.
     void change(List<RoleChange> changes);
 
     /// `password` may already be a verifier in PostgreSQL's notation.
     PasswordVerifier verifier(String password);
 
     void auditSchemaChange(String description);
+
+    void auditRefusal(String description);
 }

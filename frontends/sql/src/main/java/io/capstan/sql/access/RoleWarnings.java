@@ -8,7 +8,6 @@ import io.capstan.core.access.Roles;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,16 +27,11 @@ final class RoleWarnings {
     private final Grant publicSchema;
     private final List<String> keyValueTables;
 
-    RoleWarnings(GrantNames names) {
-        publicSchema = Grant.on(Privilege.READ, names.ofSchema(SchemaDefinition.PUBLIC.name()));
-        keyValueTables =
-                names.names().catalogWithKeyValueTables().entries().stream()
-                        .flatMap(entry ->
-                                entry instanceof TableDefinition table
-                                                && table.storage().isKeyValueTable()
-                                        ? Stream.of(table.name())
-                                        : Stream.empty())
-                        .toList();
+    RoleWarnings(List<String> keyValueTables, String database) {
+        this.publicSchema =
+                Grant.on(
+                        Privilege.READ, GrantNames.allIn(database, SchemaDefinition.PUBLIC.name()));
+        this.keyValueTables = keyValueTables;
     }
 
     /// `roles`: after the changes.
@@ -93,7 +87,7 @@ final class RoleWarnings {
 
     private static List<String> describe(Roles roles, String name, Predicate<Grant> which) {
         List<String> found = new ArrayList<>();
-        for (Role role : roles.withInherited(name))
+        for (Role role : roles.withEffective(name))
             for (Grant held : role.grants())
                 if (which.test(held))
                     found.add(

@@ -1,130 +1,372 @@
 package io.capstan.sql.access;
 
 import io.capstan.core.access.Grant;
-import io.capstan.core.access.Privilege;
-import io.capstan.core.access.Role;
-import io.capstan.core.access.RoleChange;
-import io.capstan.core.access.Roles;
-import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.relation.Relation;
-import io.capstan.sql.relation.VirtualTable;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Need;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.syntax.Ddl;
-import io.capstan.sql.syntax.RoleStatement;
-import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.TableContext;
+import io.capstan.sql.syntax.RoleName;
+import io.capstan.sql.syntax.SqlPrivilege;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.DatabaseAccess;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Checks what the statements of one session need. Without a policy, everything is allowed.
+/// Knows as whom a session acts, and checks what its statements need. A superuser passes every
+/// check without a look at the catalog.
 public final class SessionAccess {
-    private final @Nullable AccessPolicy policy;
-    private final String user;
-    private final TableContext context;
-
-    public SessionAccess(Optional<AccessPolicy> policy, String user, TableContext context) {
-        this.policy = policy.orElse(null);
-        this.user = user;
-        this.context = context;
+    private record UsablePath(Rights rights, List<String> whole, List<String> usable) {
+        boolean isFor(Rights now, List<String> path) {
+            return rights.equals(now) && whole.equals(path);
+        }
     }
 
-    /// Every user may read the system tables.
-    public void require(Privilege privilege, Relation relation) {
-        if (policy != null
-                && !(relation instanceof VirtualTable
-                        && CatalogNamespace.isSystemSchema(relation.schema())))
-            policy.require(Grant.on(privilege, names().ofRelation(relation)));
+    private final SessionRoles roles;
+    private final AccessSession session;
+    private final Supplier<AccessList> readsDatabaseAccess = this::databaseAccess;
+
+    /// The owner of the innermost running SECURITY DEFINER routine.
+    private @Nullable String definer;
+
+    private Identity identity = Identity.FIRST;
+    private @Nullable RoleGraph graphOfIdentity;
+    private @Nullable Rights rights;
+    private @Nullable UsablePath usablePath;
+    private @Nullable Rights rightsOfExecutable;
+    private int executableOid;
+    private @Nullable AccessList databaseAccess;
+
+    public SessionAccess(SessionRoles roles, AccessSession session) {
+        this.roles = roles;
+        this.session = session;
     }
 
-    public void requireWrite(SequenceDefinition sequence) {
-        if (policy != null) policy.require(Grant.on(Privilege.WRITE, names().ofRelation(sequence)));
+    public SessionRoles roles() {
+        return roles;
     }
 
-    public void requireDatabaseAdministrator() {
-        if (policy != null)
-            policy.require(Grant.on(Privilege.ADMINISTER, GrantNames.allIn(names().database())));
+    /// `current_user`.
+    public String user() {
+        return definer != null ? roles.shown(definer) : session.chosenRole();
+    }
+
+    public String sessionUser() {
+        return session.sessionUser();
+    }
+
+    /// That of `current_user`. The instance stays the same for as long as its rights do.
+    public Identity identity() {
+        String role = roles.stored(user());
+        if (role.equals(RoleGraph.FIRST) && roles.stored(roles.login()).equals(role))
+            return Identity.FIRST;
+        RoleGraph graph = roles.graph();
+        if (!graph.equals(graphOfIdentity) || !identity.role().equals(role)) {
+            identity =
+                    graph.canLogIn(roles.stored(roles.login())) || roles.policy().isEmpty()
+                            ? Identity.of(role, graph)
+                            : Identity.withoutRights(role);
+            graphOfIdentity = graph;
+        }
+        return identity;
+    }
+
+    public Identity identityOf(String role) {
+        return role.equals(RoleGraph.FIRST) ? Identity.FIRST : Identity.of(role, roles.graph());
+    }
+
+    public boolean isSuperuser() {
+        return identity().isSuperuser();
+    }
+
+    /// Runs the work with the owner of a routine as `current_user`.
+    public <T extends @Nullable Object> T asOwnerOf(int oid, Supplier<T> work) {
+        return as(definerOf(oid).orElseGet(() -> roles.stored(user())), work);
+    }
+
+    public <T extends @Nullable Object> T as(String role, Supplier<T> work) {
+        String outer = definer;
+        definer = role;
+        try {
+            return work.get();
+        } finally {
+            definer = outer;
+        }
+    }
+
+    /// For work that runs an owner's expressions, which must not get the rights of whoever asks for
+    /// it.
+    public void runAsOwnerOf(int oid, Runnable work) {
+        var _ =
+                asOwnerOf(
+                        oid,
+                        () -> {
+                            work.run();
+                            return oid;
+                        });
+    }
+
+    public boolean isInDefiner() {
+        return definer != null;
+    }
+
+    /// Empty if the user's own rights apply. In a secure cluster, any user may have created an
+    /// object that is older than owners.
+    private Optional<String> definerOf(int oid) {
+        AccessList list = AccessList.of(session.catalogOfRights(), oid, 0);
+        return list.owner().equals(AccessList.NO_OWNER) && roles.policy().isPresent()
+                ? Optional.empty()
+                : Optional.of(Securable.ownerIn(list));
+    }
+
+    /// Whose rights count for the relations that a view names; for 0, those of the user.
+    public Identity identityIn(int viewOid) {
+        if (viewOid == 0
+                || session.catalogOfRights().entry(viewOid).isEmpty()
+                || ViewOptions.of(session.catalogOfRights(), viewOid).securityInvoker())
+            return identity();
+        return definerOf(viewOid).map(this::identityOf).orElseGet(this::identity);
+    }
+
+    /// Those of `current_user`.
+    public Rights rights() {
+        Identity who = identity();
+        SqlCatalog catalog = session.catalogOfRights();
+        if (rights == null || !rights.who().equals(who) || !rights.catalog().equals(catalog))
+            rights = new Rights(who, catalog, database().name(), readsDatabaseAccess);
+        return rights;
+    }
+
+    private Database database() {
+        return session.transaction().database();
+    }
+
+    private AccessList databaseAccess() {
+        if (databaseAccess == null) databaseAccess = database(database().name()).stored();
+        return databaseAccess;
+    }
+
+    public Securable database(String name) {
+        database().waitLimit().requireThread();
+        return Securable.ofDatabase(name, new DatabaseAccess(name).read(session.transaction()));
+    }
+
+    public void requireRightToConnect(String database, AccessList list) {
+        Identity who = identityOf(roles.stored(roles.login()));
+        // A grant by name in a database includes CONNECT.
+        if (list.items() == null
+                || who.byName().grants().stream()
+                        .anyMatch(grant ->
+                                !grant.tables().contains("/")
+                                        || grant.tables()
+                                                .startsWith(Grant.sqlName(database) + "/"))) return;
+        if (!new Rights(who, SqlCatalog.INITIAL, database, () -> list)
+                .isListed(Securable.ofDatabase(database, list), SqlPrivilege.CONNECT.bit()))
+            throw denial("permission denied for database \"" + database + '"')
+                    .withDetail("User does not have CONNECT privilege.");
+    }
+
+    /// For lists of databases, which must not fail because another one is down.
+    public Securable databaseAtHand(String name) {
+        return name.equals(database().name())
+                ? database(name)
+                : Securable.ofDatabase(
+                        name, new DatabaseAccess(name).readAtHand(database().store()));
+    }
+
+    /// Whether the user may see the statements and sessions of this one.
+    public boolean seesActivityOf(String name) {
+        return identity().hasPrivilegesOf(roles.stored(name))
+                || identity().hasPrivilegesOf(RoleGraph.READ_ALL_STATS);
+    }
+
+    /// Forgets all that followed from the database's owner, which is no part of the catalog.
+    public void beginStatement() {
+        if (databaseAccess != null) usablePath = null;
+        databaseAccess = null;
+    }
+
+    public void require(Need need) {
+        Identity who = identityIn(need.viewOid());
+        if (who.isSuperuser()) return;
+        new RelationRules(rights().of(who), roles.policy().isPresent())
+                .refusal(need)
+                .ifPresent(refusal -> {
+                    throw audited(refusal);
+                });
+        if (need.bypassesPolicies()
+                && RowSecurityRules.limit(rights().of(who), need.relation().oid()))
+            throw new RowSecurityRules(this, session).refusal(rights().of(who), need);
+        // A commit notices changes of the tables that it writes, but not of views.
+        if (need.viewOid() != 0 || need.relation() instanceof View)
+            session.transaction().verifyCatalog();
+    }
+
+    /// Fails unless the user has one of the privileges, such as EXECUTE of a routine or USAGE of a
+    /// type.
+    public void require(CatalogEntry entry, int privileges) {
+        if (isSuperuser()
+                || rights().hasAny(entry, privileges)
+                || RelationRules.isUnownedTemporary(
+                        rights(), entry.oid(), roles.policy().isPresent())) return;
+        throw audited(Securable.of(rights().catalog(), entry).orElseThrow().denial());
+    }
+
+    /// A query may call one routine for each row, so the last answer is kept.
+    @SuppressWarnings("ReferenceEquality")
+    public void requireExecute(int routineOid) {
+        if (isSuperuser() || (routineOid == executableOid && rights() == rightsOfExecutable))
+            return;
+        rights().catalog()
+                .entry(routineOid)
+                .ifPresent(routine -> require(routine, SqlPrivilege.EXECUTE.bit()));
+        executableOid = routineOid;
+        rightsOfExecutable = rights();
+    }
+
+    /// For an object that a statement has named with its schema.
+    public void requireUsage(int schemaOid) {
+        if (isSuperuser()) return;
+        rights().catalog()
+                .object(SchemaDefinition.class, schemaOid)
+                .filter(schema -> !rights().mayUse(schema))
+                .ifPresent(schema -> require(schema, SqlPrivilege.USAGE.bit()));
+    }
+
+    public void requireUsageFor(int oid) {
+        if (!isSuperuser())
+            rights().catalog().entry(oid).map(EditRules::schemaOid).ifPresent(this::requireUsage);
+    }
+
+    /// The search path without the schemas that the user may not use.
+    public List<String> usable(List<String> searchPath) {
+        if (isSuperuser()) return searchPath;
+        Rights now = rights();
+        if (usablePath == null || !usablePath.isFor(now, searchPath))
+            usablePath =
+                    new UsablePath(
+                            now,
+                            searchPath,
+                            searchPath.stream()
+                                    .filter(name ->
+                                            now.catalog()
+                                                    .schema(name)
+                                                    .map(now::mayUse)
+                                                    .orElse(true))
+                                    .toList());
+        return usablePath.usable();
+    }
+
+    /// The detail of a violated constraint shows values of a row, so only those get it who could
+    /// read them.
+    public void hideValuesIn(SqlException violation) {
+        String schema = violation.schema();
+        String name = violation.table();
+        if (isSuperuser() || schema == null || name == null || violation.detail() == null) return;
+        SqlCatalog catalog = rights().catalog();
+        if (!(catalog.schema(schema)
+                        .flatMap(found -> catalog.relation(found.oid(), name))
+                        .orElse(null)
+                instanceof TableDefinition table)) return;
+        boolean isLimited =
+                catalog.ancestors(table).stream()
+                        .anyMatch(above -> RowSecurityRules.limit(rights(), above.oid()));
+        if (!isLimited
+                && table.columns().stream()
+                        .allMatch(column -> seesAllValues(table, column.number()))) return;
+        violation.withDetail(
+                violation.state() == SqlState.FOREIGN_KEY_VIOLATION
+                        ? violation
+                                .detail()
+                                .replaceFirst(
+                                        "(?s)^Key \\(.*\\)(?= is (not present in|still referenced from) table)",
+                                        "Key")
+                        : null);
+    }
+
+    /// For statistics, which show values of the rows.
+    public boolean seesAllValues(TableDefinition table, int column) {
+        return !RowSecurityRules.limit(rights(), table.oid())
+                && (rights().has(table, SqlPrivilege.SELECT)
+                        || rights().hasOnColumn(table.oid(), column, SqlPrivilege.SELECT.bit()));
+    }
+
+    public void requireOwner(CatalogEntry entry) {
+        if (!isSuperuser() && !rights().administers(entry))
+            throw audited(Securable.of(rights().catalog(), entry).orElseThrow().notOwner());
+    }
+
+    public void requireDatabaseOwner(String name) {
+        if (!isSuperuser() && !rights().administersDatabase(database(name)))
+            throw audited(database(name).notOwner());
+    }
+
+    /// For OWNER TO and its like.
+    public void requireMemberOf(String role) {
+        if (!isSuperuser()
+                && !roles.graph().isMember(identity().role(), role)
+                && !rights().actsAs(role))
+            throw denial("must be member of role \"" + roles.shown(role) + '"');
+    }
+
+    /// The stored name of a role that exists, or [AclItem#PUBLIC].
+    public String resolveOrPublic(RoleName name) {
+        return name.kind() == RoleName.Kind.PUBLIC ? AclItem.PUBLIC : resolve(name);
+    }
+
+    /// The stored name of a role that exists.
+    public String resolve(RoleName name) {
+        return find(name).orElseThrow(() -> RoleGraph.undefined(name.name()));
+    }
+
+    public Optional<String> find(RoleName name) {
+        return switch (name.kind()) {
+            case CURRENT_USER -> Optional.of(roles.stored(user()));
+            case SESSION_USER -> Optional.of(roles.stored(sessionUser()));
+            case NAMED, PUBLIC ->
+                    Optional.of(roles.stored(name.name()))
+                            .filter(role ->
+                                    role.equals(RoleGraph.FIRST)
+                                            || roles.graph().exists(role)
+                                            || roles.newest().exists(role));
+        };
     }
 
     /// Checks before the catalog is locked, so that not everybody can hold that lock, and again
     /// with the catalog that the statement then changes.
     public void requireFor(Ddl statement, String command) {
-        if (policy == null) return;
-        new SchemaRules(names()).forStatement(statement).forEach(policy::require);
-        var _ = context.transaction().lockCatalog();
-        List<Grant> needed = new SchemaRules(names()).forStatement(statement);
-        needed.forEach(policy::require);
-        policy.auditSchemaChange(
-                command
-                        + " "
-                        + needed.stream().map(Grant::tables).collect(Collectors.joining(", ")));
+        if (roles.policy().isEmpty() && isSuperuser()) return;
+        var _ = new StatementRules(this, session.names()).check(statement);
+        var _ = session.transaction().lockCatalog();
+        List<String> names = new StatementRules(this, session.names()).check(statement);
+        audit((command + " " + String.join(", ", names)).strip());
     }
 
     /// For a statement that changes the shards of a table, and nothing in the catalog.
     public void auditSplit(String command, TableDefinition table) {
-        if (policy != null) policy.auditSchemaChange(command + " " + names().ofRelation(table));
+        if (roles.policy().isPresent())
+            audit(command + " " + rights().names().ofEntry(table).orElse(table.name()));
     }
 
-    /// `before`: the names when the statement began.
-    public void requireForEdit(CatalogNamespace before, CatalogEntry entry) {
-        if (policy != null) rules(before).forEdit(entry, names()).forEach(policy::require);
+    public void audit(String change) {
+        roles.policy().ifPresent(policy -> policy.auditSchemaChange(change));
     }
 
-    public void requireForRemoval(CatalogNamespace before, int oid) {
-        if (policy != null) rules(before).forRemoval(oid).forEach(policy::require);
+    public SqlException denial(String message) {
+        return audited(new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message));
     }
 
-    public boolean allows(Privilege privilege, CatalogEntry entry) {
-        return has(user, privilege, entry);
-    }
-
-    public boolean has(String role, Privilege privilege, CatalogEntry entry) {
-        return policy == null
-                || names().ofEntry(entry)
-                        .filter(name ->
-                                roles().permissions(role).include(Grant.on(privilege, name)))
-                        .isPresent();
-    }
-
-    /// In an insecure cluster the session's user is the only one.
-    public Roles roles() {
-        return policy != null
-                ? policy.roles()
-                : new Roles(
-                        List.of(
-                                new Role(
-                                        user,
-                                        true,
-                                        Optional.empty(),
-                                        List.of(),
-                                        List.of(Grant.EVERYTHING))));
-    }
-
-    /// Works out what the statement changes, and returns the step that applies it.
-    public Runnable prepare(RoleStatement statement, Consumer<Notice> notices) {
-        AccessPolicy secure = policy;
-        if (secure == null)
-            throw SqlException.unsupported(statement.command() + " in an insecure cluster")
-                    .withHint("Start the nodes with --certs.");
-        context.transaction().verifyCatalog();
-        List<RoleChange> changes = new RoleStatements(secure, names()).changes(statement);
-        var warnings = new RoleWarnings(names());
-        return () -> {
-            secure.change(changes);
-            warnings.of(changes, secure.roles()).forEach(notices);
-        };
-    }
-
-    private SchemaRules rules(CatalogNamespace before) {
-        return new SchemaRules(new GrantNames(names().database(), before));
-    }
-
-    private GrantNames names() {
-        return GrantNames.of(context);
+    public SqlException audited(SqlException refusal) {
+        roles.policy().ifPresent(policy -> policy.auditRefusal(refusal.getMessage()));
+        return refusal;
     }
 }

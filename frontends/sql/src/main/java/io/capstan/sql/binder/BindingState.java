@@ -1,6 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Expression;
@@ -42,6 +41,8 @@ final class BindingState {
     final SlotAllocator slots = new SlotAllocator();
     final Planner planner;
     final ParameterTypes parameters;
+    final Needs needs = new Needs();
+    PolicyBinder policies;
     final Coercions coercions;
     final ModificationBinder modificationBinder;
 
@@ -53,7 +54,7 @@ final class BindingState {
     private final Map<Integer, Relation> namedRelations = new LinkedHashMap<>();
     private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
-    private final List<BoundStatement.Requirement> requirements = new ArrayList<>();
+
     private final Deque<Enclosing> enclosing = new ArrayDeque<>();
     private final Map<Integer, Integer> outerAggregateLevels = new LinkedHashMap<>();
     private final BitSet namedSlots = new BitSet();
@@ -85,6 +86,7 @@ final class BindingState {
         this.parameters = parameters;
         this.modificationBinder = modificationBinder;
         this.planner = new Planner(slots, namespace);
+        this.policies = new PolicyBinder(this, namespace.planning());
         this.coercions = new Coercions(namespace, parameters, slots);
     }
 
@@ -100,6 +102,7 @@ final class BindingState {
     Expression use(Expression value) {
         for (SlotValue reference : Expressions.references(List.of(value))) {
             slots.markUsed(reference.slot());
+            needs.noteUse(reference.slot());
             references.add(reference);
             if (value.type().relationOid() == 0) {
                 namedSlots.set(reference.slot());
@@ -213,13 +216,9 @@ final class BindingState {
         return slots.allocate();
     }
 
-    void require(Privilege privilege, Relation relation) {
-        requirements.add(new BoundStatement.Requirement(privilege, relation));
-    }
-
     /// A relation behind a view is found in that view's namespace.
     void noteRelation(Relation relation, Namespace foundIn) {
-        require(Privilege.READ, relation);
+
         relations.put(relation.oid(), relation);
         if (foundIn.equals(namespace)) {
             namedRelations.put(relation.oid(), relation);
@@ -384,7 +383,9 @@ final class BindingState {
                 locksRows,
                 modifications,
                 slots.count(),
-                List.copyOf(requirements),
+                needs.all(),
+                needs.qualified(),
+                policies.keys(),
                 routineVolatility,
                 planner.estimates());
     }

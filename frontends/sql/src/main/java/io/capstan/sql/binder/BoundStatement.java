@@ -1,13 +1,15 @@
 package io.capstan.sql.binder;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.execution.HeldRows;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.Estimates;
+import io.capstan.sql.relation.Need;
+import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// What is known of a statement once all its parts are bound. Its plans and expressions run only in
 /// executions that it starts.
 public final class BoundStatement {
-    /// A privilege that each run needs.
-    record Requirement(Privilege privilege, Relation relation) {}
-
-    private final List<Requirement> requirements;
+    private final List<Need> needs;
+    private final List<Integer> qualifiedOids;
+    private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
     private final boolean locksRows;
@@ -34,12 +35,16 @@ public final class BoundStatement {
             boolean locksRows,
             Map<Integer, WriteInWith> modificationsBySlot,
             int slotCount,
-            List<Requirement> requirements,
+            List<Need> needs,
+            List<Integer> qualifiedOids,
+            List<PolicyBinder.Key> policyKeys,
             @Nullable Volatility routineVolatility,
             Estimates estimates) {
         this.routineVolatility = routineVolatility;
         this.estimates = estimates;
-        this.requirements = requirements;
+        this.needs = needs;
+        this.qualifiedOids = qualifiedOids;
+        this.policyKeys = policyKeys;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
         this.locksRows = locksRows;
@@ -81,14 +86,26 @@ public final class BoundStatement {
 
     /// Such a statement may run in a read-only transaction.
     public boolean writesOnlyTemporaryTables() {
-        for (Requirement each : requirements)
-            if (each.privilege() != Privilege.READ
+        for (Need each : needs)
+            if (each.privileges() != SqlPrivilege.SELECT.bit()
                     && !SchemaDefinition.isTemporary(each.relation().oid())) return false;
         return true;
     }
 
     public void requirePrivileges(StatementContext context) {
-        for (Requirement each : requirements) context.require(each.privilege(), each.relation());
+        for (Need each : needs) context.require(each);
+    }
+
+    /// The objects other than relations that it names with their schemas.
+    public List<Integer> qualifiedOids() {
+        return qualifiedOids;
+    }
+
+    /// Whether it was bound for another role, or other policies of row-level security.
+    public boolean hasOtherPolicies(PlanningContext context) {
+        for (PolicyBinder.Key key : policyKeys)
+            if (!key.value().equals(context.policyKey(key.tableOid()))) return true;
+        return false;
     }
 
     /// Begins one run, and carries out the modifications of WITH.

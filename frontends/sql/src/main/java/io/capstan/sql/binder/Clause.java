@@ -24,6 +24,7 @@ public enum Clause {
     UPDATE("UPDATE"),
     RETURNING("RETURNING"),
     MERGE_WHEN("MERGE WHEN conditions"),
+    POLICY("policy expressions"),
     COLUMN_DEFAULT("DEFAULT expressions"),
     CHECK("check constraints"),
     TRIGGER_WHEN("trigger WHEN conditions"),

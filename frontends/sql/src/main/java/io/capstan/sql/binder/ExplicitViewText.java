@@ -90,6 +90,16 @@ public final class ExplicitViewText {
         return " " + of(view, storedSql, reader);
     }
 
+    /// The query with the schema of every relation and the table of every column.
+    public static String withAllSchemas(String sql, Namespace names, Namespace withoutPath) {
+        var explicit = new ExplicitViewText(withoutPath, new QueryText(sql));
+        BindingState state = newState(names);
+        state.policies = new PolicyBinder(state, Optional.empty());
+        state.collect(explicit);
+        var _ = new QueryBinder(state, Scope.root(names)).bind(explicit.text.parse());
+        return explicit.text.edited();
+    }
+
     private static BindingState newState(Namespace names) {
         return new BindingState(
                 names,

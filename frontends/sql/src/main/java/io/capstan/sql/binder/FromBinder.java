@@ -11,6 +11,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.relation.View;
@@ -18,6 +19,7 @@ import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -116,12 +118,32 @@ final class FromBinder {
         Relation relation = find(name);
         state.noteRelation(relation, outer.namespace());
         state.viewText(outer).ifPresent(text -> text.table(name, relation));
-        return switch (relation) {
-            case VirtualTable table -> virtualTable(table, alias, place);
-            case BaseTable table ->
-                    storedTable(name.only() ? table : table.withDescendants(), alias, place);
-            case View view -> view(view, alias, place);
-        };
+        int viewOid = outer.namespace().viewOid();
+        boolean locks = locking.locks(alias.name(), place.nullable());
+        if (locks && !(relation instanceof VirtualTable))
+            state.needs.add(
+                    new Need(relation, SqlPrivilege.UPDATE.bit(), List::of, viewOid, false));
+        BoundFrom rows =
+                switch (relation) {
+                    case VirtualTable table -> virtualTable(table, alias, place);
+                    case BaseTable table ->
+                            storedTable(
+                                    name.only() ? table : table.withDescendants(),
+                                    alias,
+                                    place,
+                                    viewOid,
+                                    locks
+                                            ? List.of(SqlPrivilege.UPDATE, SqlPrivilege.SELECT)
+                                            : List.of(SqlPrivilege.SELECT));
+                    case View view -> view(view, alias, place);
+                };
+        if (rows.source() instanceof Source.Stored stored)
+            state.needs.addSelect(
+                    stored.table(), stored.columns(), viewOid, state.policies.isOff());
+        else
+            state.needs.addSelect(
+                    relation, NamedValue.values(rows.names().columns()), viewOid, false);
+        return rows;
     }
 
     private Relation find(QualifiedName name) {
@@ -146,9 +168,19 @@ final class FromBinder {
         }
     }
 
-    BoundFrom storedTable(BaseTable table, FromItem.Alias alias, Place place) {
+    /// It has only the rows that the policies for all of `commands` allow.
+    BoundFrom storedTable(
+            BaseTable table,
+            FromItem.Alias alias,
+            Place place,
+            int viewOid,
+            List<SqlPrivilege> commands) {
         List<SlotValue> values = state.newColumns(alias.name(), table.columns());
-        var source = new Source.Stored(table, alias.name(), values, SlotList.of(values).toSet());
+        Source.Stored source =
+                state.policies.guarded(
+                        new Source.Stored(table, alias.name(), values, SlotList.of(values).toSet()),
+                        viewOid,
+                        commands);
         locking.lock(source, place.nullable());
         state.noteStored(source);
         // A list of aliases relies on the positions of its columns.
@@ -183,7 +215,13 @@ final class FromBinder {
             throw e.withoutPosition();
         }
         return relation(
-                view, rows.source(), NamedValue.values(rows.names().columns()), alias, place);
+                view,
+                outer.namespace().isBarrier(view)
+                        ? ((Source.Derived) rows.source()).asBarrier()
+                        : rows.source(),
+                NamedValue.values(rows.names().columns()),
+                alias,
+                place);
     }
 
     /// `values` has one for each column of the relation.

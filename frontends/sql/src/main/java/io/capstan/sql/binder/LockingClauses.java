@@ -1,6 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -24,6 +23,10 @@ final class LockingClauses {
     LockingClauses(BindingState state, List<Query.Locking> clauses) {
         this.state = state;
         this.clauses = clauses;
+    }
+
+    boolean locks(String alias, boolean nullable) {
+        return !applyingTo(alias, nullable).isEmpty();
     }
 
     void lock(Source.Stored table, boolean nullable) {
@@ -53,7 +56,7 @@ final class LockingClauses {
                 };
         table.primaryKey().forEach(state::use);
         state.noteRowLock();
-        state.require(Privilege.WRITE, table.table());
+
         locks.add(new LogicalQuery.TableLock(table, new RowLock(exclusive, concernsKey, policy)));
     }
 

@@ -75,7 +75,11 @@ public final class RowScope {
                             column.name(),
                             SqlException.NO_POSITION));
         var target =
-                new TargetBinder(state, outer, new TargetRelation(table, List.of()), table.name());
+                new TargetBinder(
+                        state,
+                        outer,
+                        new TargetRelation(table, List.of(), List.of()),
+                        table.name());
         return new RowScope(state, outer, target.see(values).names(), slots);
     }
 

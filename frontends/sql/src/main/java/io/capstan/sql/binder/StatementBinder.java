@@ -1,6 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -11,6 +10,7 @@ import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.View;
@@ -21,6 +21,7 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Binds and plans the parts of one statement. They share its parameters and slots, so call
@@ -157,8 +158,30 @@ public final class StatementBinder {
     }
 
     /// Makes each run of the statement check the privilege.
-    public void require(Privilege privilege, Relation table) {
-        state.require(privilege, table);
+    public void require(Need need) {
+        state.needs.add(need);
+    }
+
+    /// The numbers of the columns of a target that the parts so far read: of the relation that the
+    /// statement names, or of its base.
+    public List<Integer> columnsRead(TargetRelation target, boolean ofBase) {
+        return state.needs.columnsRead(target, ofBase);
+    }
+
+    public PolicyBinder policies() {
+        return state.policies;
+    }
+
+    /// For a query that runs, although it is bound with the names of a view.
+    public StatementBinder withPoliciesOf(Namespace session) {
+        state.policies = new PolicyBinder(state, session.planning());
+        return this;
+    }
+
+    /// For a query that is only checked or stored, and does not run.
+    public StatementBinder withoutPolicies() {
+        state.policies = new PolicyBinder(state, Optional.empty());
+        return this;
     }
 
     public RowScope emptyScope() {

@@ -45,6 +45,9 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
                         ? stored.columns()
                         : NamedValue.values(base.names().columns());
         Seen seen = target.views().isEmpty() ? new Seen(base.names(), List.of()) : see(values);
+        if (target.views().isEmpty()) state.needs.noteTarget(target, values, values);
+        base = behindBarriers(base, seen.conditions());
+        BoundFrom table = base;
         BoundFrom others = from.isEmpty() ? null : fromBinder.bind(from);
         BoundFrom all = new BoundFrom(base.source(), seen.names());
         if (others != null) all = all.crossJoin(others);
@@ -56,7 +59,7 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
         conditions.addAll(
                 Conjunct.split(
                         CurrentOf.cursorName(where)
-                                .map(name -> currentOf(binder, name, base))
+                                .map(name -> currentOf(binder, name, table))
                                 .orElseGet(() -> binder.condition(where))));
         state.ascend(1);
         // SET and RETURNING are bound later, and may read any column.
@@ -81,6 +84,18 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
                 row);
     }
 
+    /// The conditions of a view with `security_barrier` are checked before any that could leak a
+    /// row.
+    private BoundFrom behindBarriers(BoundFrom base, List<Expression> conditions) {
+        if (!(base.source() instanceof Source.Stored table)
+                || target.views().stream()
+                        .noneMatch(level -> scope.namespace().isBarrier(level.view()))) return base;
+        Source.Stored guarded = table;
+        for (Expression condition : conditions.reversed())
+            guarded = guarded.behind(Conjunct.split(condition));
+        return new BoundFrom(guarded, base.names());
+    }
+
     private Expression currentOf(ExpressionBinder binder, Expr cursor, BoundFrom base) {
         if (target.views().isEmpty() && base.source() instanceof Source.Stored table)
             return CursorKey.condition(binder, cursor, table);
@@ -93,6 +108,8 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
         state.descend(1);
         var fromBinder = new FromBinder(state, scope, new LockingClauses(state, List.of()));
         BoundFrom table = base(fromBinder);
+        List<SlotValue> row = ((Source.Stored) table.source()).columns();
+        state.needs.noteTarget(target, row, row);
         BoundFrom source = fromBinder.bind(List.of(merge.source()));
         for (ScopeTable other : source.names().tables()) {
             if (other.name().equals(alias))
@@ -143,7 +160,12 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
                         : new FromBinder(state, scope, new LockingClauses(state, List.of()));
         return target.base() instanceof View view
                 ? binder.view(view, named, place)
-                : binder.storedTable((BaseTable) target.base(), named, place);
+                : binder.storedTable(
+                        (BaseTable) target.base(),
+                        named,
+                        place,
+                        target.viewOid(),
+                        target.policyCommands());
     }
 
     /// `baseRow` has a value for each column of the base relation.
@@ -182,6 +204,7 @@ record TargetBinder(BindingState state, Scope scope, TargetRelation target, Stri
                 throw e.withoutPosition();
             }
         }
+        state.needs.noteTarget(target, values, baseRow);
         return new Seen(
                 names(target.named(), new FromItem.Alias(alias, List.of()), values), conditions);
     }

@@ -52,6 +52,24 @@ final class CascadingDrop {
         objects.remove(removed);
     }
 
+    /// Entries of any kinds, which do not count as dependents of each other.
+    void removeAll(List<CatalogEntry> entries) {
+        List<SchemaObject> others =
+                entries.stream()
+                        .filter(SchemaObject.class::isInstance)
+                        .map(SchemaObject.class::cast)
+                        .toList();
+        others.forEach(object -> edit.remove(object.oid()));
+        removeRelations(
+                entries.stream()
+                        .filter(RelationDefinition.class::isInstance)
+                        .map(RelationDefinition.class::cast)
+                        .toList());
+        others.forEach(objects::removeDependentsOf);
+        for (CatalogEntry entry : entries)
+            if (entry instanceof SchemaDefinition schema) removeSchema(schema);
+    }
+
     /// `target` describes what the statement names; null if it names several objects.
     void finish(boolean cascade, @Nullable String target) {
         if (dependents.isEmpty()) return;

@@ -1,10 +1,8 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Option;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// The options of CREATE DATABASE. Those that ask for what every database has anyway are accepted.
@@ -20,12 +18,11 @@ final class DatabaseOptions {
 
     private DatabaseOptions() {}
 
-    static void check(List<Option> options, Consumer<Notice> notices) {
+    static void check(List<Option> options) {
         for (Option option : options) {
             String text = option.name() + "=" + option.value();
-            if (option.name().equals("owner"))
-                notices.accept(Notice.of("OWNER has no effect: objects have no owners"));
-            else if (!USUAL.matcher(text).matches()) throw refusal(option, text);
+            if (!option.name().equals("owner") && !USUAL.matcher(text).matches())
+                throw refusal(option, text);
         }
     }
 

@@ -3,21 +3,27 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.DatabaseRename;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import java.util.Optional;
 
 /// CREATE, DROP and ALTER DATABASE ... RENAME. They change keyspaces, so no rollback undoes them.
 record Databases(SchemaEdit edit) {
     void create(Ddl.CreateDatabase create) {
         String name = create.name();
-        DatabaseOptions.check(create.options(), edit::notice);
+        DatabaseOptions.check(create.options());
+        Optional<AccessList> owner = new Owners(edit).ofNewDatabase(create.options());
         requireValid(name);
         if (exists(name)) throw DatabaseRename.duplicate(name);
         Database.create(edit.database().store(), name);
+        owner.ifPresent(
+                list -> new DatabaseAccess(name).changeSeparately(edit.database(), _ -> list));
     }
 
     void rename(String name, String newName) {

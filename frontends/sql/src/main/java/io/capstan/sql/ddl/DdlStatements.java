@@ -78,6 +78,8 @@ public final class DdlStatements {
         }
         new StorageUpdate(edit).run();
         new Comments(edit).removeOrphans();
+        new DefaultGrants(edit).adoptNewObjects();
+        new Policies(edit).followRenames();
         return selectedRows.isPresent() ? "SELECT " + selectedRows.getAsLong() : command(statement);
     }
 }

@@ -50,7 +50,7 @@ final class ForeignKeyIndexes {
                             new IndexDefinition(
                                     id, "foreign key", shape.kind(), 0, id, parts, null, true));
         }
-        if (!updated.equals(table)) edit.put(updated);
+        if (!updated.equals(table)) edit.putUnchecked(updated);
     }
 
     private static Set<Shape> needed(TableDefinition table, Set<Integer> referencedIndexes) {

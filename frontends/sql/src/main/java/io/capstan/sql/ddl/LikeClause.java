@@ -1,10 +1,10 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
@@ -15,6 +15,7 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.syntax.TableClauses;
 import io.capstan.sql.syntax.TableClauses.Including;
 import io.capstan.sql.table.CatalogNamespace;
@@ -52,7 +53,7 @@ final class LikeClause {
                             "This operation is not supported for "
                                     + (relation == null ? "indexes." : "sequences."))
                     .at(name.position());
-        edit.context().require(Privilege.READ, relation);
+        edit.context().require(Need.of(SqlPrivilege.SELECT, relation).withinPolicies());
         if (relation instanceof StoredTable stored) return stored.definition();
         TableDefinition table =
                 TableDefinition.empty(

@@ -57,7 +57,8 @@ record MaterializedViews(SchemaEdit edit) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "materialized views must not use data-modifying statements in WITH");
-        StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
+        StatementBinder binder =
+                StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
         var _ = binder.query(query);
         if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a view");
         List<ViewDefinition.Dependency> read =
@@ -82,15 +83,21 @@ record MaterializedViews(SchemaEdit edit) {
                                         SqlState.FEATURE_NOT_SUPPORTED,
                                         "\"%s\" is not a materialized view",
                                         table.name()));
+        edit.access().requireOwner(table);
         if (refresh.concurrently()) requireConcurrent(table, refresh);
         edit.put(
                 MaterializedQuery.define(
                         edit.withNewStorage(table), definition, refresh.withData()));
         edit.markStorageCurrent();
-        if (!refresh.withData()) return;
+        if (refresh.withData())
+            edit.access().runAsOwnerOf(table.oid(), () -> fill(table, definition));
+    }
+
+    private void fill(TableDefinition table, ViewDefinition definition) {
         CatalogNamespace names = edit.context().names();
         var view = (View) names.relation(definition);
-        StatementBinder binder = StatementBinder.forDefinitions(names.forView(view));
+        StatementBinder binder =
+                StatementBinder.forDefinitions(names.forView(view)).withPoliciesOf(names);
         QueryPlan query = binder.viewQuery(view);
         BoundStatement bound = binder.finish();
         edit.context().useRows(bound.relations());

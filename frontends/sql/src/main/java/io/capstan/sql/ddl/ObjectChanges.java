@@ -31,9 +31,11 @@ record ObjectChanges(SchemaEdit edit) {
             case ObjectDdl.CreateExtension create -> new Extensions(edit).create(create);
             case ObjectDdl.CommentOnObject comment
                     when new Extensions(edit).hasNoEntry(comment.name()) -> {}
-            case ObjectDdl.CommentOnObject comment ->
-                    new Comments(edit)
-                            .replace(lookup.require(comment.name()).oid(), 0, comment.text());
+            case ObjectDdl.CommentOnObject comment -> {
+                SchemaObject object = lookup.require(comment.name());
+                edit.rules().requireOwnerOf(object);
+                new Comments(edit).replace(object.oid(), 0, comment.text());
+            }
         }
     }
 
@@ -53,6 +55,7 @@ record ObjectChanges(SchemaEdit edit) {
                             descriptions.of(dependency.oid(), dependency.column()));
             }
         }
+        edit.rules().requireRightToDrop(found);
         var removal = new CascadingDrop(edit);
         removal.removeObjects(found);
         removal.finish(

@@ -1,11 +1,13 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.TuningDdl;
+import io.capstan.sql.syntax.PolicyDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
 final class OpenStatements {
@@ -28,6 +30,8 @@ final class OpenStatements {
                     new MaterializedViews(edit).refresh(refresh);
 
             // Privileges
+            case PolicyDdl policy -> new Policies(edit).run(policy);
+            case AccessDdl access -> new Owners(edit).run(access);
 
             // Text search
 

@@ -2,11 +2,13 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.format.Feature;
 import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.sql.access.EditRules;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.NewFormats;
@@ -37,6 +39,7 @@ final class SchemaEdit {
     private final SchemaChange change;
     private final SessionAccess access;
     private final CatalogNamespace namesBefore;
+    private final EditRules rules;
     private SqlCatalog matchingStorage;
     private int onlyTableOid;
 
@@ -49,11 +52,20 @@ final class SchemaEdit {
                         : context.transaction().lockCatalog();
         this.access = access;
         this.namesBefore = context.names();
+        this.rules = new EditRules(access, namesBefore);
         this.matchingStorage = context.transaction().catalog();
     }
 
     WriteContext context() {
         return context;
+    }
+
+    SessionAccess access() {
+        return access;
+    }
+
+    EditRules rules() {
+        return rules;
     }
 
     SchemaChange change() {
@@ -87,18 +99,33 @@ final class SchemaEdit {
 
     void put(CatalogEntry changed) {
         CatalogEntry entry = MaterializedViews.entryFor(changed, catalog());
-        if (!TemporaryEdits.admit(this, entry)) access.requireForEdit(namesBefore, entry);
+        if (TemporaryEdits.admit(this, entry)) rules.requireForTemporary(entry);
+        else rules.requireForEdit(entry);
         context.transaction().editCatalog(catalog().with(entry));
     }
 
+    /// Stores the list, or removes it if it says nothing. The caller has checked the right to do
+    /// so.
+    void putAccess(AccessList list) {
+        boolean isTemporary = SchemaDefinition.isTemporary(list.parentOid());
+        if (!isTemporary || database().temporary().areBeingEdited() || list.oid() == 0)
+            TemporaryEdits.require(this, isTemporary);
+        boolean isEmpty = list.items() == null && list.owner().equals(AccessList.NO_OWNER);
+        context.transaction()
+                .editCatalog(
+                        isEmpty
+                                ? catalog().without(list.oid())
+                                : catalog().with(list.oid() == 0 ? list.withOid(newId()) : list));
+    }
+
     /// For a change that only follows from that of another table, and so needs no right.
-    void putUnchecked(TableDefinition table) {
-        var _ = TemporaryEdits.admit(this, table);
-        context.transaction().editCatalog(catalog().with(table));
+    void putUnchecked(CatalogEntry entry) {
+        var _ = TemporaryEdits.admit(this, entry);
+        context.transaction().editCatalog(catalog().with(entry));
     }
 
     void requireRightToChange(TableDefinition table) {
-        if (!table.storage().isTemporary()) access.requireForEdit(namesBefore, table);
+        if (!table.storage().isTemporary()) rules.requireForEdit(table);
     }
 
     /// The statement names this table with ONLY.
@@ -152,7 +179,7 @@ final class SchemaEdit {
     void remove(int oid) {
         if (!SchemaDefinition.isTemporary(oid)) {
             TemporaryEdits.require(this, false);
-            access.requireForRemoval(namesBefore, oid);
+            rules.requireForRemoval(oid);
         }
         context.transaction().editCatalog(catalog().without(oid));
     }

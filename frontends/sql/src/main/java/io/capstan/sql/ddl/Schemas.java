@@ -11,8 +11,12 @@ import java.util.Optional;
 /// CREATE SCHEMA, and the rules for the names of schemas.
 record Schemas(SchemaEdit edit) {
     void create(Ddl.CreateSchema create) {
-        if (claimName(create.name(), create.ifNotExists()))
-            edit.put(new SchemaDefinition(edit.newId(), create.name()));
+        String owner = create.owner() == null ? null : edit.access().resolve(create.owner());
+        if (owner != null) edit.access().requireMemberOf(owner);
+        if (!claimName(create.name(), create.ifNotExists())) return;
+        var schema = new SchemaDefinition(edit.newId(), create.name());
+        edit.put(schema);
+        if (owner != null) new DefaultGrants(edit).adopt(schema, owner);
     }
 
     /// Whether a schema can get the name. If not, fails unless `ifNotExists`.

@@ -31,6 +31,11 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             new PolicyAlteration(edit).run(alter);
             return;
         }
+        if (alter.actions().size() == 1
+                && alter.actions().getFirst() instanceof AlterAction.SetOwner set) {
+            new Owners(edit).setOfRelation(alter, set.owner());
+            return;
+        }
         if (alterIndex(alter, edit)) return;
         if (edit.relation(alter.name(), alter.ifExists()).isEmpty()) return;
         if (alter.kind() == Ddl.ObjectKind.INDEX)
@@ -148,6 +153,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.SetOptions set -> setOptions(set.options());
             case AlterAction.ResetOptions reset -> resetOptions(reset.options());
             case AlterAction.SwitchTriggers change -> new TriggerSwitch(edit, table).run(change);
+            case AlterAction.SetRowSecurity set -> new Policies(edit).setSecurity(table, set);
+            case AlterAction.SetOwner set -> new Owners(edit).set(table, set.owner());
             case AlterAction.WithoutEffect _ -> {}
         }
     }

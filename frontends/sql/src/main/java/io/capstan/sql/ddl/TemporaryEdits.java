@@ -90,6 +90,7 @@ final class TemporaryEdits {
         temporary.setBeingEdited(withoutLock);
         try {
             var edit = new SchemaEdit(context, access, withoutLock ? held::add : notices);
+            edit.rules().applyTo(statement);
             SqlCatalog before = edit.catalog();
             try {
                 return Optional.of(work.apply(edit));

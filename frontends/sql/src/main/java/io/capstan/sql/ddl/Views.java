@@ -25,7 +25,8 @@ import java.util.Optional;
 /// CREATE VIEW, and the search for the views that a change would break.
 record Views(SchemaEdit edit) {
     void create(Ddl.CreateView create) {
-        StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
+        StatementBinder binder =
+                StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
         QueryPlan query = binder.query(create.query());
         if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a view");
         List<ViewDefinition.Dependency> dependencies = dependencies(binder.namedRelations());

@@ -6,6 +6,7 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.plan.Leakproof;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.WriteOperation;
@@ -31,6 +32,9 @@ final class ConflictClause {
     private final List<IndexDefinition> arbiters;
     private final @Nullable SetClause set;
     private final @Nullable RowExpression condition;
+
+    /// Whether the condition must not see a row that row-level security hides.
+    private final boolean mayLeak;
 
     ConflictClause(Dml.OnConflict clause, Destination destination, RowScope scope) {
         WritableTable target = destination.table();
@@ -60,6 +64,9 @@ final class ConflictClause {
                         : scope.and("excluded", target.stored().columns());
         set = updates ? new SetClause(updated, both, clause.assignments()) : null;
         condition = clause.where() == null ? null : both.condition(clause.where(), Clause.WHERE);
+        mayLeak =
+                condition != null
+                        && !Leakproof.isSafe(condition.expression(), condition.slots().toSet());
     }
 
     List<String> explain() {
@@ -92,6 +99,8 @@ final class ConflictClause {
         }
 
         void insert(List<@Nullable Object[]> batch, AffectedRows affected) {
+            for (@Nullable Object[] row : batch)
+                updated.policies().requireWritable(WriteOperation.INSERT, row, execution);
             TableWriter writer = inserts.writer();
             RowStore snapshot = ((WriteContext) execution.context()).transaction().rows(table);
             List<@Nullable Object[]> rows =
@@ -136,8 +145,12 @@ final class ConflictClause {
         }
         @Nullable Object[] both = Arrays.copyOf(existing, existing.length + excluded.length);
         System.arraycopy(excluded, 0, both, existing.length, excluded.length);
+        if (mayLeak)
+            updated.policies().requireChangeable(WriteOperation.UPDATE, existing, execution);
         if (condition != null && !Objects.equals(condition.evaluate(execution, both), true))
             return null;
+        if (!mayLeak)
+            updated.policies().requireChangeable(WriteOperation.UPDATE, existing, execution);
         return set.apply(execution, both, updates);
     }
 }

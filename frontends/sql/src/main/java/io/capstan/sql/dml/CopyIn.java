@@ -1,6 +1,5 @@
 package io.capstan.sql.dml;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.api.SqlClient;
@@ -11,6 +10,7 @@ import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyReader;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Command;
@@ -18,6 +18,7 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowChanges;
@@ -55,7 +56,7 @@ public final class CopyIn {
                                         SqlException.NO_POSITION),
                                 context),
                         context);
-        context.require(Privilege.WRITE, table.stored());
+
         List<Name> names =
                 copy.columns().stream()
                         .map(column -> new Name(column, SqlException.NO_POSITION))
@@ -68,6 +69,13 @@ public final class CopyIn {
                     new ResultColumn(
                             column.name(), column.type(), table.stored().oid(), column.number()));
         }
+        context.require(
+                Need.of(SqlPrivilege.INSERT, table.stored())
+                        .onColumns(
+                                positions.stream()
+                                        .map(position ->
+                                                table.stored().columns().get(position).number())
+                                        .toList()));
         this.options = options(copy.options(), true, columns);
         wanted = copy.where() == null ? _ -> true : condition(copy.where());
         context.transaction().dependOn(table.definition());

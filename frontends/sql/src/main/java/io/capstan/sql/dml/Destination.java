@@ -1,6 +1,5 @@
 package io.capstan.sql.dml;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TargetRelation;
 import io.capstan.sql.binder.UpdatableView;
@@ -14,8 +13,10 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.TableChanges;
@@ -34,12 +35,15 @@ final class Destination {
     private final TargetRelation relation;
     private final @Nullable WritableTable table;
     private final ViewRules views;
+    private final PolicyChecks policies;
 
     private Destination(
             WriteOperation operation,
             TargetRelation relation,
             @Nullable WritableTable table,
-            ViewRules views) {
+            ViewRules views,
+            PolicyChecks policies) {
+        this.policies = policies;
         this.operation = operation;
         this.relation = relation;
         this.table = table;
@@ -72,17 +76,36 @@ final class Destination {
         if (operation != WriteOperation.INSERT)
             table = only ? table.alone() : table.withDescendants();
         if (table.runsVolatileRoutines()) binder.noteVolatileRoutine();
-        var relation = new TargetRelation(table.stored(), List.copyOf(levels));
+        var relation = new TargetRelation(table.stored(), List.copyOf(levels), List.of());
         return new Destination(
                 operation,
                 relation,
                 table,
-                ViewRules.of(relation, operation, binder, names.catalog()));
+                ViewRules.of(relation, operation, binder, names.catalog()),
+                PolicyChecks.NONE);
     }
 
     /// The same table for another action of MERGE or ON CONFLICT.
     Destination forOperation(WriteOperation other) {
-        return new Destination(other, relation, table, views);
+        return new Destination(other, relation, table, views, policies);
+    }
+
+    /// The same under row-level security, which asks more of a statement that reads its target.
+    Destination withPolicies(Dml statement, boolean readsTarget, StatementBinder binder) {
+        List<SqlPrivilege> commands = new ArrayList<>();
+        if (!(statement instanceof Dml.Merge)) commands.add(SqlPrivilege.valueOf(operation.name()));
+        if (readsTarget) commands.add(SqlPrivilege.SELECT);
+        var target = new TargetRelation(relation.base(), relation.views(), commands);
+        return new Destination(
+                operation,
+                target,
+                table,
+                views,
+                PolicyChecks.of(statement, target, readsTarget, binder.policies()));
+    }
+
+    PolicyChecks policies() {
+        return policies;
     }
 
     TargetRelation relation() {
@@ -97,12 +120,6 @@ final class Destination {
     /// The number of values in a row.
     int width() {
         return relation.base().columns().size();
-    }
-
-    /// Makes each run check the privilege, on the named relation and on all below it.
-    void require(Privilege privilege, StatementBinder binder) {
-        relation.views().forEach(level -> binder.require(privilege, level.view()));
-        binder.require(privilege, relation.base());
     }
 
     /// The position in a row of the named relation's column at `position`.
@@ -144,7 +161,7 @@ final class Destination {
                 operation,
                 (WriteContext) execution.context(),
                 assigned,
-                views.checks(execution));
+                policies.before(views.checks(execution), operation, execution));
     }
 
     /// Gives a new row its defaults: those of the views, and then those of the table.

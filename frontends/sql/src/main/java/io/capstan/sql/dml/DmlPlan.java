@@ -1,6 +1,5 @@
 package io.capstan.sql.dml;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TargetRelation;
@@ -38,12 +37,29 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
                 };
         Destination destination =
                 Destination.of(statement.table().name(), operation, binder, context);
-        destination.require(Privilege.WRITE, binder);
-        boolean onlyInserts =
-                statement instanceof Dml.Insert insert
-                        && insert.onConflict() == null
-                        && insert.returning().isEmpty();
-        if (!onlyInserts) destination.require(Privilege.READ, binder);
+        boolean hasPolicies =
+                binder.policies()
+                        .of(destination.relation().base(), destination.relation().viewOid())
+                        .isPresent();
+        if (hasPolicies)
+            destination =
+                    destination.withPolicies(statement, statement instanceof Dml.Merge, binder);
+        DmlPlan plan = bind(statement, destination, binder, alone);
+        // Only binding shows whether the statement reads its target, so that the policies for
+        // SELECT apply.
+        if (hasPolicies
+                && !(statement instanceof Dml.Merge)
+                && new WriteRights(destination, binder).readsTarget(statement)) {
+            destination = destination.withPolicies(statement, true, binder);
+            plan = bind(statement, destination, binder, alone);
+        }
+        new WriteRights(destination, binder)
+                .require(statement, plan instanceof InsertPlan insert ? insert.valueCount() : 0);
+        return plan;
+    }
+
+    private static DmlPlan bind(
+            Dml statement, Destination destination, StatementBinder binder, boolean alone) {
         TargetRelation target = destination.relation();
         FromItem.Alias given = statement.table().alias();
         String alias = given == null ? target.named().name() : given.name();

@@ -64,6 +64,10 @@ final class InsertPlan implements DmlPlan {
                         index -> query != null && isDefaultInEveryRow(query, index));
     }
 
+    int valueCount() {
+        return source == null ? 0 : source.columns().size();
+    }
+
     private static boolean isDefaultInEveryRow(Query query, int index) {
         return query.body() instanceof Query.Values values
                 && values.rows().stream()

@@ -82,6 +82,10 @@ final class MergeClause {
 
     /// Empty for DO NOTHING.
     Optional<WriteOperation> operation() {
+        return operationOf(syntax);
+    }
+
+    static Optional<WriteOperation> operationOf(Dml.When syntax) {
         return switch (syntax.action()) {
             case Dml.MergeAction.Insert _ -> Optional.of(WriteOperation.INSERT);
             case Dml.MergeAction.Update _ -> Optional.of(WriteOperation.UPDATE);
@@ -101,6 +105,8 @@ final class MergeClause {
     }
 
     RowChange change(@Nullable Object[] input, RowChanges changes, Execution execution) {
+        if (given == null)
+            destination.policies().requireChangeable(operation().orElseThrow(), input, execution);
         if (given == null)
             return new RowChange(
                     Arrays.copyOf(input, destination.width()),

@@ -202,7 +202,9 @@ final class MergePlan implements DmlPlan {
                             || reader.mayReplaceMovedRow(List.<@Nullable Object[]>of(newest))))
                 execution.context().rowVanished();
             if (newest != null) System.arraycopy(newest, 0, input, 0, width);
-            if (newest == null || !Objects.equals(join.on().evaluate(execution, input), true))
+            if (newest == null
+                    || !destination.policies().isVisible(newest, execution)
+                    || !Objects.equals(join.on().evaluate(execution, input), true))
                 Arrays.fill(input, 0, width, null);
             return true;
         }

@@ -98,7 +98,7 @@ record ViewRules(List<Default> defaults, List<Condition> conditions) {
         return defaults;
     }
 
-    private static int positionBelow(List<UpdatableView> views, int position) {
+    static int positionBelow(List<UpdatableView> views, int position) {
         for (int i = 0; i < views.size() && position >= 0; i++)
             position = views.get(i).columns().get(position).position();
         return position;

@@ -60,7 +60,7 @@ public final class SqlException extends RuntimeException {
         return this;
     }
 
-    public SqlException withDetail(String text) {
+    public SqlException withDetail(@Nullable String text) {
         detail = text;
         return this;
     }

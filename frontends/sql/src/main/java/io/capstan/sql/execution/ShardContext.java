@@ -1,13 +1,12 @@
 package io.capstan.sql.execution;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.core.port.RowProgramRunner;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.NodeMemory;
 import io.capstan.sql.memory.SessionMemory;
 import io.capstan.sql.memory.StatementMemory;
-import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.TypeKind;
@@ -56,7 +55,7 @@ final class ShardContext implements StatementContext, FunctionContext {
     }
 
     @Override
-    public void require(Privilege privilege, Relation relation) {
+    public void require(Need need) {
         throw noSession();
     }
 

@@ -1,9 +1,11 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Ddl.ObjectKind;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.SequenceOption;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TypeName;
@@ -29,8 +31,12 @@ final class AlterGrammar {
         if (!ifExists && ShardGrammar.atSplit(in, kind)) {
             return ShardGrammar.split(in, kind, name);
         }
-        if (in.accept("owner", "to")) {
-            return NoEffectGrammar.owner(in, kind);
+        if (kind != ObjectKind.TABLE && in.accept("owner", "to")) {
+            RoleName owner = RoleGrammar.role(in);
+            return ObjectGrammar.isRelation(kind)
+                    ? new Ddl.AlterTable(
+                            kind, name, ifExists, List.of(new AlterAction.SetOwner(owner)))
+                    : new AccessDdl.SetOwner(kind, name.name(), owner);
         }
         if (kind == ObjectKind.DATABASE && in.atAny("set", "reset")) {
             return StoredSettingGrammar.ofDatabase(in, name.name());
@@ -86,6 +92,13 @@ final class AlterGrammar {
         AlterAction ofParent = PartitionGrammar.action(in);
         if (ofParent != null) {
             return ofParent;
+        }
+        if (in.accept("owner", "to")) {
+            return new AlterAction.SetOwner(RoleGrammar.role(in));
+        }
+        AlterAction security = PolicyGrammar.action(in);
+        if (security != null) {
+            return security;
         }
         AlterAction tuning = TuningGrammar.ofTable(in);
         if (tuning != null) {

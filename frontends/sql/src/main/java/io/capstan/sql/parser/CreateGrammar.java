@@ -5,6 +5,7 @@ import io.capstan.sql.syntax.Ddl.Persistence;
 import io.capstan.sql.syntax.IndexElement;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.syntax.Statement;
 import java.util.ArrayList;
@@ -100,11 +101,10 @@ final class CreateGrammar {
     private static Statement schema(Tokens in) {
         in.expect("schema");
         boolean ifNotExists = ObjectGrammar.ifNotExists(in);
-        in.refuseAny("CREATE SCHEMA", "authorization");
-        String name = NameGrammar.name(in);
-        in.refuseAny("CREATE SCHEMA ...", "authorization");
+        String name = in.at("authorization") ? "" : NameGrammar.name(in);
+        RoleName owner = in.accept("authorization") ? RoleGrammar.role(in) : null;
         return new Ddl.CreateSchema(
-                name, ifNotExists, TableGrammar.schemaElements(in, ifNotExists));
+                name, ifNotExists, TableGrammar.schemaElements(in, ifNotExists), owner);
     }
 
     private static Statement database(Tokens in) {

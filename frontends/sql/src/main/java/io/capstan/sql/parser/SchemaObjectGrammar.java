@@ -1,6 +1,6 @@
 package io.capstan.sql.parser;
 
-import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.ObjectName;
 import io.capstan.sql.syntax.QualifiedName;
@@ -29,6 +29,7 @@ final class SchemaObjectGrammar {
             // Triggers and views
 
             // Privileges
+            case "policy" -> orReplace ? null : PolicyGrammar.create(in);
 
             // Text search
 
@@ -71,6 +72,7 @@ final class SchemaObjectGrammar {
                     // Triggers and views
 
                     // Privileges
+                    case POLICY -> PolicyGrammar.alter(in, name);
 
                     // Text search
 
@@ -89,14 +91,9 @@ final class SchemaObjectGrammar {
             return new ObjectDdl.RenameObject(name, NameGrammar.name(in));
         if (name.relation() == null && in.accept("set", "schema"))
             return new ObjectDdl.MoveObject(name, NameGrammar.name(in));
-        if (name.relation() == null && in.accept("owner", "to")) return owner(in, name);
+        if (name.relation() == null && in.accept("owner", "to"))
+            return new AccessDdl.SetObjectOwner(name, RoleGrammar.role(in));
         return alterKind(in, name);
-    }
-
-    private static Statement owner(Tokens in, ObjectName name) {
-        in.next();
-        return new Command.WithoutEffect(
-                "ALTER " + name.kind().keywords(), "objects have no owners");
     }
 
     static @Nullable Statement drop(Tokens in) {

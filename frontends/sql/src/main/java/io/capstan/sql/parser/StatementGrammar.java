@@ -43,7 +43,7 @@ final class StatementGrammar {
             case "call" -> RoutineGrammar.call(in);
             case "checkpoint" -> CommandGrammar.checkpoint(in);
             case "cluster" -> CommandGrammar.cluster(in);
-            case "import", "load", "reassign", "security" ->
+            case "import", "load", "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);
         };

@@ -81,7 +81,7 @@ final class JoinMethods {
                     isRepeatable(join.left())
                             && isRepeatable(join.right())
                             && join.conditions().stream().noneMatch(Conjunct::isVolatile);
-            case Source.Derived(LogicalQuery query, _, _) ->
+            case Source.Derived(LogicalQuery query, _, _, _) ->
                     !query.isVolatile() && query.acceptsConditions() && isRepeatable(query.from());
         };
     }

@@ -8,6 +8,7 @@ import io.capstan.sql.execution.LockRows;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
@@ -64,7 +65,12 @@ record LockPlanner(
                         .filter(member -> member.type() == JoinType.LEFT)
                         .map(this::outerJoin)
                         .toList();
-        var recheck = new LockRows.Recheck(outerJoins, Conjunct.expressions(joins.conditions()));
+        // The newer version of a row may be hidden, so its guards come first.
+        List<Expression> conditions = new ArrayList<>();
+        for (LogicalQuery.TableLock lock : locks)
+            lock.table().guards().forEach(guard -> conditions.addAll(Conjunct.expressions(guard)));
+        conditions.addAll(Conjunct.expressions(joins.conditions()));
+        var recheck = new LockRows.Recheck(outerJoins, conditions);
         return new LockRows(
                 rows,
                 slots,

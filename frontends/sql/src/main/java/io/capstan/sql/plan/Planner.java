@@ -188,8 +188,12 @@ public final class Planner {
                         condition ->
                                 query.acceptsConditions()
                                         && !condition.isVolatile()
-                                        && !condition.slots().intersects(computed));
+                                        && !condition.slots().intersects(computed)
+                                        && (!source.isBarrier()
+                                                || Leakproof.isSafe(
+                                                        condition.expression(), source.slots())));
         CandidatePlan rows = new SelectPlanner(this, query).plan(inside, goal);
+        if (source.isBarrier()) rows = Leakproof.sealed(rows);
         if (outside.isEmpty()) return rows;
         return rows.filter(
                 outside, rows.estimate().filtered(selectivity(source.slots()).of(outside)));

@@ -71,6 +71,7 @@ public final class SlotAllocator {
     public LogicalQuery reduceToExistence(LogicalQuery query) {
         LogicalQuery reduced = query.forExistence();
         if (reduced.from() instanceof Source.Stored table
+                && table.guards().isEmpty()
                 && reduced.canBeJoined()
                 && !reduced.isVolatile()) {
             used.andNot(table.slots());

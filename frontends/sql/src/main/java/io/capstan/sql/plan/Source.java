@@ -8,6 +8,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.BaseTable;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A bound item of FROM.
 public sealed interface Source {
@@ -18,8 +19,28 @@ public sealed interface Source {
     BitSet dependencies();
 
     /// A stored table, with one value for each of its columns.
-    record Stored(BaseTable table, String alias, List<SlotValue> columns, BitSet slots)
+    record Stored(
+            BaseTable table,
+            String alias,
+            List<SlotValue> columns,
+            BitSet slots,
+            List<List<Conjunct>> guards)
             implements Source {
+        public Stored(BaseTable table, String alias, List<SlotValue> columns, BitSet slots) {
+            this(table, alias, columns, slots, List.of());
+        }
+
+        /// Only the rows that meet the conditions. Nothing later that could leak a row sees the
+        /// others.
+        public Stored behind(List<Conjunct> conditions) {
+            return new Stored(
+                    table,
+                    alias,
+                    columns,
+                    slots,
+                    Stream.concat(guards.stream(), Stream.of(conditions)).toList());
+        }
+
         @Override
         public BitSet dependencies() {
             return new BitSet();
@@ -36,11 +57,21 @@ public sealed interface Source {
 
     /// A subquery or view. An output that is a plain column keeps its slot, so a condition on it
     /// can move into the query unchanged.
-    record Derived(LogicalQuery query, BitSet slots, BitSet dependencies) implements Source {
+    record Derived(LogicalQuery query, BitSet slots, BitSet dependencies, boolean isBarrier)
+            implements Source {
+        public Derived(LogicalQuery query, BitSet slots, BitSet dependencies) {
+            this(query, slots, dependencies, false);
+        }
+
+        /// No condition that could leak a row moves into the query.
+        public Derived asBarrier() {
+            return new Derived(query, slots, dependencies, true);
+        }
+
         public Derived withOutput(Compute.Output output) {
             var written = (BitSet) slots.clone();
             written.set(output.slot());
-            return new Derived(query.withOutput(output), written, dependencies);
+            return new Derived(query.withOutput(output), written, dependencies, isBarrier);
         }
     }
 

@@ -52,6 +52,8 @@ final class TablePlanner {
 
     /// All that are worth comparing. Those that only ascend by one of `joinSlots` are among them.
     List<CandidatePlan> candidates(BitSet joinSlots) {
+        if (!source.guards().isEmpty())
+            return Leakproof.candidates(planner, source, conditions, goal, joinSlots);
         if (source.table().hasDescendants() && source.table() instanceof Hierarchy.Owner owner)
             return new HierarchyPlanner(planner, source, conditions, goal)
                     .candidates(owner.hierarchy());

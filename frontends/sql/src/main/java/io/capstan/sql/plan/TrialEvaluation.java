@@ -1,6 +1,5 @@
 package io.capstan.sql.plan;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Subquery;
@@ -12,7 +11,9 @@ import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
+import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class TrialEvaluation {
     Optional<BitSet> matches(
             Expression condition, Estimator.KnownColumn column, List<@Nullable Object> values) {
         return attempt(execution -> {
-            execution.context().require(Privilege.READ, column.table());
+            execution.context().require(Need.of(SqlPrivilege.SELECT, column.table()));
             var matches = new BitSet();
             for (int i = 0; i < values.size(); i++) {
                 execution.set(column.value().slot(), values.get(i));

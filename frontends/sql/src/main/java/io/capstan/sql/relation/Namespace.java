@@ -32,6 +32,17 @@ public interface Namespace {
         return this;
     }
 
+    /// The view in whose query the names are, so that its owner's rights count; 0 for the user's
+    /// own.
+    default int viewOid() {
+        return 0;
+    }
+
+    /// Whether the view has `security_barrier`.
+    default boolean isBarrier(View view) {
+        return false;
+    }
+
     /// The relations as they were at this time, with the rows that they had.
     default Namespace asOf(Expr time) {
         throw SqlException.unsupported("AS OF SYSTEM TIME in a definition").at(time.position());

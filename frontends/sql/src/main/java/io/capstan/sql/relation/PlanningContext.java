@@ -1,9 +1,19 @@
 package io.capstan.sql.relation;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /// What the planner needs of the session, beyond its names.
 public interface PlanningContext extends StatementContext {
     /// May cost a round trip, so the planner asks only if it has a choice.
     TableStatistics statisticsOf(BaseTable table);
+
+    /// Empty unless row-level security limits the rows for the user, or for the owner of the view.
+    Optional<RowPolicies> policiesOf(BaseTable table, int viewOid);
+
+    /// Null if the table has no row-level security. Otherwise a value that stays equal for as long
+    /// as [#policiesOf] gives the same answers.
+    @Nullable Object policyKey(int tableOid);
 
     /// The value of a setting such as `enable_hashjoin`.
     boolean isEnabled(String setting);

@@ -1,6 +1,5 @@
 package io.capstan.sql.relation;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
 
@@ -21,5 +20,5 @@ public interface StatementContext {
     default void rowVanished() {}
 
     /// Fails with 42501 unless the session's user has the privilege now.
-    void require(Privilege privilege, Relation relation);
+    void require(Need need);
 }

@@ -20,6 +20,10 @@ final class SchemaObjectCodec {
             case StatisticsObject.TAG -> StatisticsObject.read(oid, in);
 
             // 55 to 64: privileges
+            case RowPolicy.TAG -> RowPolicy.read(oid, in);
+            case RowSecurity.TAG -> RowSecurity.read(oid, in);
+            case AccessList.TAG -> AccessList.read(oid, in);
+            case DefaultPrivileges.TAG -> DefaultPrivileges.read(oid, in);
 
             // 65 to 79: sessions and text search
 

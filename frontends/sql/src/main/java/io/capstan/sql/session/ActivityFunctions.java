@@ -6,7 +6,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
-import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.type.ArrayValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +38,8 @@ record ActivityFunctions(SessionContext context, int processId) {
     }
 
     private boolean send(boolean terminates) {
-        boolean isAdministrator = context.settings().get(Setting.IS_SUPERUSER).equals("on");
-        var signal = new Signal(processId, terminates, context.activity().user(), isAdministrator);
+        boolean isAdministrator = context.access().isSuperuser();
+        var signal = new Signal(processId, terminates, context.access().user(), isAdministrator);
         return switch (context.clusterActivity().send(signal)) {
             case DELIVERED -> {
                 context.deadline().check(); // The signal may be for this session.

@@ -1,15 +1,16 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.write.TableCheck;
 import io.capstan.sql.table.write.TableDamage;
@@ -85,11 +86,11 @@ final class CheckCommand implements Plan {
 
     /// The result shows values of the table, and which keys its parents lack.
     private void requireRead(TableDefinition table) {
-        context.require(Privilege.READ, context.names().relation(table));
+        context.require(Need.of(SqlPrivilege.SELECT, context.names().relation(table)));
         for (ForeignKey key : table.foreignKeys()) {
             Relation parent =
                     context.names().relation(context.names().catalog().table(key.parentOid()));
-            context.require(Privilege.READ, parent);
+            context.require(Need.of(SqlPrivilege.SELECT, parent));
         }
     }
 

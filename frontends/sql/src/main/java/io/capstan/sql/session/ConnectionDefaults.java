@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.StoredSettings.Entry;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class ConnectionDefaults {
         retryAtMicros = NEVER;
         List<Entry> shared = read(new StoredSettings(null), keyspaces);
         List<Entry> own = read(new StoredSettings(context.database().name()), keyspaces);
+        context.access().requireRightToConnect(context.database().name(), DatabaseAccess.in(own));
         Map<String, String> values = new LinkedHashMap<>();
         for (String role : List.of("", context.activity().user()))
             for (List<Entry> entries : List.of(shared, own))

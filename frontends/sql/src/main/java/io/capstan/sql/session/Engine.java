@@ -1,12 +1,14 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.access.Grant;
 import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.activity.SoleSession;
 import io.capstan.sql.activity.TrackedStore;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlErrors;
@@ -16,6 +18,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.table.statistics.AutoAnalyzer;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.statistics.StatisticsCache;
@@ -23,15 +26,18 @@ import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The SQL engine of one node. Its sessions share only the cached catalogs, and many threads may
 /// call it at once.
 public final class Engine {
     private final Environment environment;
     private final CatalogCache catalogs = new CatalogCache();
+    private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics = new StatisticsCache();
     private final AutoAnalyzer analyzer = new AutoAnalyzer(statistics);
 
@@ -53,9 +59,8 @@ public final class Engine {
             SessionDirectory directory) {
         List<Keyspace> keyspaces = keyspacesWith(request.database(), store);
         var activity = new SessionActivity(request, environment::unixMicros);
-        var settings =
-                new Settings(
-                        request, client, activity, () -> isAdministrator(request.user(), policy));
+        var roles = new SessionRoles(policy, storedRoles, request.user());
+        var settings = new Settings(request, client, activity, roles);
         var deadline = new StatementDeadline(environment, settings, client, activity);
         var database =
                 new Database(
@@ -64,6 +69,8 @@ public final class Engine {
                         catalogs,
                         deadline,
                         environment::unixMicros);
+        roles.connect(database, keyspaces);
+        settings.start();
         var context =
                 new SessionContext(
                         request,
@@ -72,18 +79,19 @@ public final class Engine {
                         new SessionStatistics(database, statistics),
                         settings,
                         deadline,
-                        policy,
+                        roles,
                         activity,
                         directory);
         var defaults = new ConnectionDefaults(context);
         StoreErrors.run(() -> defaults.load(keyspaces));
+        StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
         activity.follow(context.state().tableLocks());
         directory.register(activity);
         return new EngineSession(context, client, defaults);
     }
 
-    /// Removes the stored settings of roles that were dropped without SQL. Can be repeated after a
-    /// [KvException].
+    /// Removes the stored settings and the privileges of roles that were dropped without SQL. Can
+    /// be repeated after a [KvException] or [SqlException].
     public void forgetRoles(KvDatabase store, List<String> roles, WaitLimit limit) {
         var any =
                 new Database(
@@ -93,6 +101,20 @@ public final class Engine {
                         limit,
                         environment::unixMicros);
         for (StoredSettings place : StoredSettings.all(store)) place.forgetRoles(roles, any);
+        for (String database : KeyspaceNames.databases(store.keyspaces())) {
+            var request = new OpenSessionRequest(RoleGraph.FIRST, database, new TreeMap<>(), 0);
+            SqlSession session = open(store, request, new SilentClient(() -> false));
+            try {
+                var _ =
+                        PlannedStatement.of(
+                                        (EngineSession) session,
+                                        new AccessDdl.ForgetRoles(roles),
+                                        null)
+                                .run(new Object[0], true);
+            } finally {
+                session.close();
+            }
+        }
     }
 
     /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls
@@ -116,10 +138,6 @@ public final class Engine {
         return KeyspaceNames.databases(store.keyspacesAtHand()).stream()
                 .map(name -> new Database(store, name, catalogs, limit, environment::unixMicros))
                 .toList();
-    }
-
-    private static boolean isAdministrator(String user, Optional<AccessPolicy> policy) {
-        return policy.isEmpty() || policy.get().roles().permissions(user).include(Grant.EVERYTHING);
     }
 
     /// All keyspaces, read once for a connection. Throws unless the database exists or is built in.

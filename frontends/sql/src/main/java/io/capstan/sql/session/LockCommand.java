@@ -4,12 +4,14 @@ import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.table.CatalogNamespace;
 import java.util.LinkedHashMap;
@@ -23,7 +25,7 @@ record LockCommand(SessionContext context, Command.Lock lock) {
         Map<Integer, RelationDefinition> relations = new LinkedHashMap<>();
         for (QualifiedName name : lock.tables()) {
             RelationDefinition found = find(name);
-            add(found, relations);
+            add(found, 0, relations);
             if (found instanceof TableDefinition table && !name.only())
                 for (TableDefinition below : context.names().catalog().withDescendants(table))
                     if (!below.storage().isTemporary()) relations.putIfAbsent(below.oid(), below);
@@ -48,18 +50,30 @@ record LockCommand(SessionContext context, Command.Lock lock) {
                 || relation instanceof ViewDefinition;
     }
 
-    private void add(RelationDefinition relation, Map<Integer, RelationDefinition> relations) {
+    private void add(
+            RelationDefinition relation, int viewOid, Map<Integer, RelationDefinition> relations) {
         if (SchemaDefinition.isTemporary(relation.oid())) return;
         if (relations.putIfAbsent(relation.oid(), relation) != null) return;
-        context.require(
-                lock.mode() == TableLockMode.ACCESS_SHARE ? Privilege.READ : Privilege.WRITE,
-                context.names().relation(relation));
+        requireRight(relation, viewOid);
         if (relation instanceof TableDefinition table && lock.mode().excludesWriters())
             requireExcludableWriters(table);
         if (!(relation instanceof ViewDefinition view)) return;
         for (RelationDefinition other : context.names().catalogWithKeyValueTables().relations()) {
-            if (view.reads(other.oid()) && canLock(other)) add(other, relations);
+            if (view.reads(other.oid()) && canLock(other)) add(other, view.oid(), relations);
         }
+    }
+
+    private void requireRight(RelationDefinition relation, int viewOid) {
+        boolean shares = lock.mode() == TableLockMode.ACCESS_SHARE;
+        if (!shares && context.access().rights().hasByName(relation, Privilege.WRITE)) return;
+        String letters = shares ? "r" : lock.mode() == TableLockMode.ROW_EXCLUSIVE ? "awdD" : "wdD";
+        context.require(
+                new Need(
+                        context.names().relation(relation),
+                        SqlPrivilege.bits(letters),
+                        null,
+                        viewOid,
+                        false));
     }
 
     private static void requireExcludableWriters(TableDefinition table) {

@@ -143,6 +143,9 @@ final class NestedStatements {
                     rowType,
                     count,
                     plan instanceof CallCommand call ? call.outputArguments() : List.of());
+        } catch (SqlException error) {
+            if (error.state().isConstraintViolation()) context.access().hideValuesIn(error);
+            throw error;
         } finally {
             context.endNested(enclosing);
         }

@@ -49,6 +49,13 @@ final class PastReads {
         return context.names().readThrough(past);
     }
 
+    /// For the subqueries of policies in a transaction that reads the past: they must see today's
+    /// rows.
+    SqlTransaction present(SessionContext context) {
+        long unixMillis = context.state().startMicros() / 1000;
+        return openByUnixMillis.computeIfAbsent(unixMillis, _ -> open(unixMillis, context));
+    }
+
     /// The clause among the modes of BEGIN or SET TRANSACTION.
     static void beginTransaction(Expr time, SessionContext context) {
         TransactionState state = context.state();

@@ -1,7 +1,6 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Privilege;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.store.KvShards;
@@ -26,7 +25,7 @@ record RangesCommand(SessionContext context, Command.ShowRanges show) implements
     public StatementResult run(@Nullable Object[] parameters) {
         context.transaction().verifyCatalog();
         TableOrIndex target = TableOrIndex.find(context, show.kind(), show.name());
-        target.require(Privilege.READ);
+        target.requireAllRows();
         KeyRange all = target.range();
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (KvShards.Shard shard :

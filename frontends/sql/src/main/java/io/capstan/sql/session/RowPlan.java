@@ -127,6 +127,7 @@ final class RowPlan implements Plan {
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
+        for (int oid : bound.qualifiedOids()) context.access().requireUsageFor(oid);
         if (!onlyReads()) context.allowStaging();
         if (callsVolatileRoutines()) context.view().freeze(context.memory());
         context.useRows(bound.relations());
@@ -135,7 +136,7 @@ final class RowPlan implements Plan {
 
     /// Whether the statistics of its tables have changed so much that it should be planned again.
     boolean isOutdated() {
-        return bound.estimates().areOutdated(context);
+        return bound.estimates().areOutdated(context) || bound.hasOtherPolicies(context);
     }
 
     List<String> explain(boolean showsCosts, @Nullable ExecutionStatistics analyzed) {

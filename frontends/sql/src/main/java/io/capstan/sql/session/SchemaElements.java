@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -8,15 +9,32 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.Statement;
 import java.util.Comparator;
+import java.util.Objects;
 
 /// Runs the statements inside CREATE SCHEMA, with the new schema first in the search path. As in
 /// PostgreSQL, they run by kind, so that a view can name a table that is written after it.
 record SchemaElements(EngineSession session, Ddl.CreateSchema schema) {
+    /// Without a name of its own, a schema gets that of its owner.
+    static Ddl.CreateSchema named(Ddl.CreateSchema create, SessionAccess access) {
+        RoleName owner = create.owner();
+        return owner == null || !create.name().isEmpty()
+                ? create
+                : new Ddl.CreateSchema(
+                        access.roles().shown(access.resolve(owner)),
+                        create.ifNotExists(),
+                        create.elements(),
+                        owner);
+    }
+
     void run() {
         if (schema.elements().isEmpty()) return;
         schema.elements().forEach(this::requireInSchema);
+        SessionAccess access = session.context().access();
+        String owner =
+                access.resolve(Objects.requireNonNullElse(schema.owner(), RoleName.CURRENT_USER));
         Settings settings = session.context().settings();
         Settings.Snapshot before = settings.snapshot();
         String path = settings.get(Setting.SEARCH_PATH);
@@ -29,7 +47,13 @@ record SchemaElements(EngineSession session, Ddl.CreateSchema schema) {
                     schema.elements().stream()
                             .sorted(Comparator.comparingInt(SchemaElements::rank))
                             .toList()) {
-                var _ = new StatementPlanner(session, null).plan(element).run(new Object[0]);
+                var _ =
+                        access.as(
+                                owner,
+                                () ->
+                                        new StatementPlanner(session, null)
+                                                .plan(element)
+                                                .run(new Object[0]));
             }
         } finally {
             settings.restore(before);

@@ -3,7 +3,10 @@ package io.capstan.sql.session;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.AccessSession;
+import io.capstan.sql.access.RowSecurityRules;
 import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.SessionActivity;
@@ -18,18 +21,21 @@ import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.RowPolicies;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.PolicyConstraint;
-import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
@@ -56,7 +62,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The session as its statements see it.
-final class SessionContext implements WriteContext, PlanningContext {
+final class SessionContext implements WriteContext, PlanningContext, AccessSession {
     /// The names and plans of so many search paths are kept, for functions that set their own.
     private static final int MAX_EARLIER_NAMES = 8;
 
@@ -84,6 +90,7 @@ final class SessionContext implements WriteContext, PlanningContext {
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
     private @Nullable SqlCatalog shownCatalog;
+    private @Nullable SqlCatalog todaysCatalog;
     private @Nullable Map<Integer, StatisticsSummary> shownStatistics;
     private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
@@ -103,13 +110,14 @@ final class SessionContext implements WriteContext, PlanningContext {
             SessionStatistics statistics,
             Settings settings,
             StatementDeadline deadline,
-            Optional<AccessPolicy> policy,
+            SessionRoles roles,
             SessionActivity activity,
             SessionDirectory directory) {
         this.activity = activity;
         this.directory = directory;
-        this.policy = policy;
-        this.access = new SessionAccess(policy, request.user(), this);
+        this.policy = roles.policy();
+        this.access = new SessionAccess(roles, this);
+        settings.fixRoleWhile(access::isInDefiner);
         this.database = database;
         this.statistics = statistics;
         this.settings = settings;
@@ -123,7 +131,8 @@ final class SessionContext implements WriteContext, PlanningContext {
                         deadline,
                         new AdvisoryLocks(database, sessionBits),
                         new SessionNotifications(
-                                database, environment, deadline.client(), sessionBits));
+                                database, environment, deadline.client(), sessionBits),
+                        new PendingRoles(roles, this));
         this.sequences = new Sequences(database);
         this.accounting = new MemoryAccounting(environment.memory(), state);
         database.temporary()
@@ -138,8 +147,54 @@ final class SessionContext implements WriteContext, PlanningContext {
     }
 
     @Override
-    public void require(Privilege privilege, Relation relation) {
-        if (!SchemaDefinition.isTemporary(relation.oid())) access.require(privilege, relation);
+    public void require(Need need) {
+        access.require(need);
+    }
+
+    @Override
+    public void requireDrawing(TableDefinition table, int sequenceOid) {
+        if (!access.isSuperuser() && !access.rights().hasByName(table, Privilege.WRITE))
+            access.require(names().catalog().sequence(sequenceOid), SqlPrivilege.bits("wU"));
+    }
+
+    @Override
+    public String sessionUser() {
+        return settings.get(Setting.SESSION_AUTHORIZATION);
+    }
+
+    @Override
+    public String chosenRole() {
+        return settings.parsed().user();
+    }
+
+    @Override
+    public CatalogNamespace namesOfRights() {
+        return transaction().readsThePast()
+                ? names().readThrough(state.pastReads().present(this))
+                : names();
+    }
+
+    @Override
+    public Optional<RowPolicies> policiesOf(BaseTable table, int viewOid) {
+        return new RowSecurityRules(access, this).policiesOf(table, viewOid);
+    }
+
+    @Override
+    public @Nullable Object policyKey(int tableOid) {
+        return state.started() == null ? null : new RowSecurityRules(access, this).key(tableOid);
+    }
+
+    @Override
+    public boolean isRowSecurityOn() {
+        return settings.get(Setting.ROW_SECURITY).equals("on");
+    }
+
+    @Override
+    public SqlCatalog catalogOfRights() {
+        if (!transaction().readsThePast()) return transaction().catalog();
+        deadline.requireThread();
+        if (todaysCatalog == null) todaysCatalog = database.newestCatalogOf(database.name());
+        return todaysCatalog;
     }
 
     Database database() {
@@ -192,6 +247,8 @@ final class SessionContext implements WriteContext, PlanningContext {
         view = new StatementView();
         catalogVerifiedForRoutines = false;
         routineNotices.rewind(0);
+        access.beginStatement();
+        todaysCatalog = null;
         writes = null;
         shownCatalog = null;
         shownStatistics = null;
@@ -331,7 +388,10 @@ final class SessionContext implements WriteContext, PlanningContext {
                 transaction == null
                         ? database.temporary().over(database.cachedCatalog())
                         : transaction.catalog();
-        List<String> searchPath = settings.parsed().searchPath();
+        List<String> searchPath =
+                transaction == null
+                        ? settings.parsed().searchPath()
+                        : access.usable(settings.parsed().searchPath());
         if (names == null || !names.isFor(catalog, searchPath)) {
             writableTables.clear();
             shownCatalog = null;

@@ -11,6 +11,7 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.system.SystemFunctions;
 import io.capstan.sql.table.transaction.SequenceCounter;
 import io.capstan.sql.type.ArrayValue;
@@ -42,7 +43,7 @@ final class SessionFunctions {
                 "version() text",
                 _ -> "PostgreSQL " + Setting.SERVER_VERSION.initialValue() + " (Capstan)");
         registry.scalar("current_user() name", call -> values(call).user());
-        registry.scalar("session_user() name", call -> values(call).user());
+        registry.scalar("session_user() name", call -> context(call).sessionUser());
         registry.scalar("current_database() name", call -> values(call).database());
         registry.scalar(
                 "current_schema() name",
@@ -73,7 +74,7 @@ final class SessionFunctions {
         registry.scalar("nextval(regclass) int8", SessionFunctions::nextValue);
         registry.scalar(
                 "currval(regclass) int8",
-                call -> context(call).sequences().currentValue(sequence(call)));
+                call -> context(call).sequences().currentValue(sequence(call, "rU")));
         registry.scalar("lastval() int8", call -> context(call).sequences().lastValue());
         registry.scalar("setval(regclass, int8) int8", call -> setValue(call, true));
         registry.scalar("setval(regclass, int8, bool) int8", call -> setValue(call, call.bool(2)));
@@ -95,22 +96,24 @@ final class SessionFunctions {
     private static long nextValue(Arguments call) {
         if (!SchemaDefinition.isTemporary(call.int8(0)))
             context(call).requireReadWrite("nextval()");
-        return context(call).sequences().nextValue(sequence(call));
+        return context(call).sequences().nextValue(sequence(call, "wU"));
     }
 
     private static long setValue(Arguments call, boolean called) {
         if (!SchemaDefinition.isTemporary(call.int8(0))) context(call).requireReadWrite("setval()");
-        context(call).sequences().set(sequence(call), new SequenceCounter(call.int8(1), called));
+        context(call)
+                .sequences()
+                .set(sequence(call, "w"), new SequenceCounter(call.int8(1), called));
         return call.int8(1);
     }
 
-    private static SequenceDefinition sequence(Arguments call) {
+    /// The user needs one of the privileges with these letters.
+    private static SequenceDefinition sequence(Arguments call, String privileges) {
         // No retry undoes what these functions do, so the catalog is verified first.
         context(call).transaction().verifyCatalog();
         if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
                 instanceof SequenceDefinition sequence) {
-            if (!SchemaDefinition.isTemporary(sequence.oid()))
-                context(call).access().requireWrite(sequence);
+            context(call).access().require(sequence, SqlPrivilege.bits(privileges));
             return sequence;
         }
         throw SqlErrors.of(

@@ -93,6 +93,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     }
 
     private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
+        context.access().requireExecute(oid);
         ResolvedCall call = arguments.call();
         return this.<@Nullable Object>run(
                 oid,
@@ -151,14 +152,26 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         StatementResult enclosing = context.state().cursors().suspendRunning();
         if (!mayCommit) atomicCalls++;
         try {
-            return options.settings().isEmpty()
-                    ? body.get()
-                    : withSettings(options.settings(), body);
+            Supplier<T> whole =
+                    options.settings().isEmpty()
+                            ? body
+                            : () -> withSettings(options.settings(), body);
+            return options.isSecurityDefiner() ? asOwner(oid, whole) : whole.get();
         } catch (StackOverflowError _) {
             throw StackGuard.exceeded();
         } finally {
             if (!mayCommit) atomicCalls--;
             context.state().cursors().setRunning(enclosing);
+        }
+    }
+
+    /// The owner may use other schemas of the search path.
+    private <T extends @Nullable Object> T asOwner(int oid, Supplier<T> body) {
+        names = null;
+        try {
+            return context.access().asOwnerOf(oid, body);
+        } finally {
+            names = null;
         }
     }
 

@@ -1,7 +1,6 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.access.Privilege;
-import io.capstan.core.access.Roles;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
@@ -18,7 +17,6 @@ import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.View;
-import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -176,7 +174,7 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
 
     @Override
     public String user() {
-        return request.user();
+        return context.access().user();
     }
 
     @Override
@@ -267,12 +265,7 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     }
 
     @Override
-    public Roles roles() {
-        return context.access().roles();
-    }
-
-    @Override
-    public boolean has(String role, Privilege privilege, CatalogEntry entry) {
-        return context.access().has(role, privilege, entry);
+    public SessionAccess access() {
+        return context.access();
     }
 }

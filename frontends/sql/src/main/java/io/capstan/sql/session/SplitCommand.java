@@ -1,7 +1,6 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Privilege;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
@@ -40,7 +39,7 @@ final class SplitCommand implements Plan {
         this.context = context;
         this.split = split;
         target = TableOrIndex.find(context, split.kind(), split.name());
-        target.require(Privilege.ADMINISTER);
+        context.access().requireOwner(target.table());
         requireOrderedKeys();
         format = target.format();
         rows = new RowPlan(bind(binder), binder, context);

@@ -8,6 +8,7 @@ import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
@@ -57,7 +58,10 @@ record StatementPlanner(
                         if (ddl instanceof TuningDdl.Cluster cluster && cluster.table() == null)
                             session.context().state().requireNoBlock("CLUSTER");
                         session.context().useVariables(new VariableValues(variables, () -> values));
-                        return changeSchema(ddl);
+                        return changeSchema(
+                                ddl instanceof Ddl.CreateSchema schema
+                                        ? SchemaElements.named(schema, session.context().access())
+                                        : ddl);
                     };
             case TransactionControl control ->
                     _ -> StatementResult.of(new TransactionCommands(session).run(control));
@@ -136,7 +140,7 @@ record StatementPlanner(
                                     context.settings()
                                             .notice(Notice.of(tag + " has no effect: " + reason)));
             case Command.ChangeRoles(RoleStatement change) ->
-                    action(change.command(), () -> changeRoles(change));
+                    action(change.command(), () -> new RoleCommands(context).run(change));
             case Command.Unsupported(String feature, int position) ->
                     throw SqlException.unsupported(feature).at(position);
         };
@@ -173,17 +177,6 @@ record StatementPlanner(
         return StatementResult.of(tag);
     }
 
-    private void changeRoles(RoleStatement statement) {
-        SessionContext context = session.context();
-        Runnable change = context.access().prepare(statement, context.settings()::notice);
-        context.requireReadWrite(statement.command());
-        context.state().requireNoBlock(statement.command());
-        context.forbidRepetition();
-        change.run();
-        if (statement instanceof RoleStatement.Drop drop)
-            new StoredSettingCommands(context).forgetRoles(drop.names());
-    }
-
     private Plan explain(Command.Explain explain) {
         var explanation = new ExplainCommand(session.context(), explain.options());
         Statement statement = explain.statement();
@@ -203,6 +196,7 @@ record StatementPlanner(
         switch (target) {
             case ALL -> {
                 context.state().requireNoBlock("DISCARD ALL");
+                context.settings().set(Setting.SESSION_AUTHORIZATION.sqlName(), null, false);
                 context.settings().resetAll();
                 context.state().cursors().close(null);
                 new NotificationCommands(context).unlisten(null);

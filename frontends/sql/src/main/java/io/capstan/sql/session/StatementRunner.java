@@ -179,6 +179,7 @@ final class StatementRunner {
             if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
                 transaction.verifyCatalog();
             if (error.state().isConstraintViolation()) transaction.requireLockedTablesUnchanged();
+            if (error.state().isConstraintViolation()) context.access().hideValuesIn(error);
             throw error;
         }
     }

@@ -1,8 +1,6 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.access.Grant;
-import io.capstan.core.access.Privilege;
-import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -11,6 +9,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession.StoredSetting;
+import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.StoredSettings.Entry;
@@ -36,9 +35,9 @@ record StoredSettingCommands(SessionContext context) {
         if (!exists && database != null && !KeyspaceNames.BUILT_IN_DATABASES.contains(database))
             throw SqlErrors.of(
                     SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", database);
-        context.policy().ifPresent(policy -> requireAccess(policy, role, database));
+        requireAccess(role, database);
         String name = name(command);
-        String value = name == null ? null : value(command, name, role);
+        String value = name == null ? null : value(command, name);
         if (!exists && value == null) return;
         if (!exists) place.create(store());
         context.policy()
@@ -49,18 +48,26 @@ record StoredSettingCommands(SessionContext context) {
 
     private String role(Command.StoreSetting command) {
         if (command.role() == null) return ALL_ROLES;
-        return command.role().isEmpty() ? context.activity().user() : command.role();
+        return command.role().isEmpty() ? context.access().user() : command.role();
     }
 
     /// Users choose their own settings, and a database's administrators those of the database.
-    private void requireAccess(AccessPolicy policy, String role, @Nullable String database) {
-        if (role.equals(context.activity().user())) return;
-        policy.require(
-                role.equals(ALL_ROLES) && database != null
-                        ? Grant.on(Privilege.ADMINISTER, Grant.sqlName(database) + "/*")
-                        : Grant.EVERYTHING);
-        if (!role.equals(ALL_ROLES) && policy.roles().find(role).isEmpty())
-            throw SqlErrors.of(SqlState.UNDEFINED_OBJECT, "role \"%s\" does not exist", role);
+    private void requireAccess(String role, @Nullable String database) {
+        SessionAccess access = context.access();
+        if (role.equals(access.user())) return;
+        if (role.equals(ALL_ROLES) && database != null) access.requireDatabaseOwner(database);
+        else if (!access.isSuperuser()
+                && (role.equals(ALL_ROLES)
+                        || access.roles().isSuperuser(role)
+                        || !access.roles().graph().has(access.identity().role(), "createrole")))
+            throw access.denial(
+                    role.equals(ALL_ROLES)
+                            ? "must be superuser to alter settings globally"
+                            : "permission denied");
+        // Every name can log in to an insecure cluster.
+        if (role.equals(DatabaseAccess.ROLE)
+                || (!role.equals(ALL_ROLES) && context.policy().isPresent()))
+            access.roles().graph().require(role);
     }
 
     /// Null for RESET ALL.
@@ -73,13 +80,13 @@ record StoredSettingCommands(SessionContext context) {
     }
 
     /// Null to reset the setting.
-    private @Nullable String value(Command.StoreSetting command, String name, String role) {
+    private @Nullable String value(Command.StoreSetting command, String name) {
         if (!(command.change() instanceof Command.Set set)) return null;
         if (set.values().isEmpty() && !command.fromCurrent()) return null;
         String value =
                 command.fromCurrent() ? context.settings().get(name) : SettingCommands.value(set);
         context.settings().requireRightToSet(name);
-        Settings.requireStorable(name, value, role);
+        Settings.requireStorable(name, value);
         return value;
     }
 
@@ -152,11 +159,12 @@ record StoredSettingCommands(SessionContext context) {
         for (StoredSettings place : StoredSettings.all(store())) {
             if (!wanted.test(place)) continue;
             for (Entry entry : read.apply(place))
-                all.add(
-                        new StoredSetting(
-                                Objects.toString(place.database(), ""),
-                                entry.role(),
-                                entry.name() + "=" + entry.value()));
+                if (!entry.role().equals(DatabaseAccess.ROLE))
+                    all.add(
+                            new StoredSetting(
+                                    Objects.toString(place.database(), ""),
+                                    entry.role(),
+                                    entry.name() + "=" + entry.value()));
         }
         return all;
     }

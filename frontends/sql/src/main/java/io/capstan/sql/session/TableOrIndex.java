@@ -1,17 +1,18 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.access.Privilege;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.syntax.Ddl.ObjectKind;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.transaction.PartitionedKeys;
@@ -39,8 +40,9 @@ record TableOrIndex(
                 kind == ObjectKind.TABLE ? "a table" : "an index");
     }
 
-    void require(Privilege privilege) {
-        context.require(privilege, context.names().relation(table));
+    /// The bounds of shards are values of rows.
+    void requireAllRows() {
+        context.require(Need.of(SqlPrivilege.SELECT, context.names().relation(table)));
     }
 
     Keyspace keyspace() {

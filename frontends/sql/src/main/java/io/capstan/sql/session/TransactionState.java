@@ -43,6 +43,7 @@ final class TransactionState {
     private final Cursors cursors;
     private final PastReads pastReads = new PastReads();
     private final SessionNotifications notifications;
+    private final PendingRoles roles;
     private TransactionStatus status = TransactionStatus.IDLE;
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
@@ -54,9 +55,16 @@ final class TransactionState {
             Settings settings,
             StatementDeadline deadline,
             AdvisoryLocks advisoryLocks,
-            SessionNotifications notifications) {
+            SessionNotifications notifications,
+            PendingRoles roles) {
         this.notifications = notifications;
-        this.cursors = new Cursors(notifications.pending()::rollbackTo);
+        this.roles = roles;
+        this.cursors =
+                new Cursors(savepoint -> {
+                    notifications.pending().rollbackTo(savepoint);
+                    roles.roles().rollbackTo(savepoint);
+                });
+        roles.roles().numberWith(cursors::lastSavepoint);
         this.advisoryLocks = advisoryLocks;
         this.tableLocks = new TableLocks(database, advisoryLocks.token());
         this.database = database;
@@ -189,9 +197,11 @@ final class TransactionState {
     void commit() {
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
+        List<String> droppedRoles = roles.beforeCommit();
         if (notifications.pending().isEmpty()) commitStore();
         else notifications.commit(started, this::commitStore);
         end(true);
+        roles.afterCommit(droppedRoles);
     }
 
     /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
@@ -206,6 +216,7 @@ final class TransactionState {
         return tableLocks.isEmpty()
                 && advisoryLocks.isEmpty()
                 && pastReads.isEmpty()
+                && !roles.roles().hasPending()
                 && notifications.pending().isEmpty()
                 && !cursors.isComputing()
                 && !statistics.waitsAtCommit()

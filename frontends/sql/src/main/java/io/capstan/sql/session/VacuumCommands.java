@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.access.Privilege;
+import io.capstan.sql.access.Rights;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -24,7 +25,8 @@ record VacuumCommands(SessionContext context) {
 
     void vacuum(Command.Vacuum vacuum) {
         context.state().requireNoBlock("VACUUM");
-        context.access().requireDatabaseAdministrator();
+        if (vacuum.tables().isEmpty())
+            context.access().requireDatabaseOwner(context.database().name());
         requireKnown(VACUUM_OPTIONS, "VACUUM", vacuum.options());
         boolean analyzes = isOn("analyze", vacuum.options());
         if (!analyzes && vacuum.tables().stream().anyMatch(table -> !table.columns().isEmpty()))
@@ -70,13 +72,20 @@ record VacuumCommands(SessionContext context) {
         TableDefinition definition = table.definition();
         if (definition.storage().isKeyValueTable()) {
             skip(table, "cannot analyze key-value tables");
-        } else if (!context.access().allows(Privilege.WRITE, definition)) {
-            skip(table, "only users who may write to it can analyze it");
+        } else if (!mayAnalyze(definition)) {
+            skip(table, "only table or database owner can analyze it");
         } else {
             if (verbose) inform("analyzing \"" + table.schema() + "." + table.name() + "\"");
             String rows = context.statistics().analyze(definition, context.transaction());
             if (verbose) inform("\"" + table.name() + "\": " + rows);
         }
+    }
+
+    private boolean mayAnalyze(TableDefinition table) {
+        Rights rights = context.access().rights();
+        return rights.owns(table)
+                || rights.hasByName(table, Privilege.WRITE)
+                || rights.owns(rights.currentDatabase());
     }
 
     private void skip(Relation relation, String reason) {

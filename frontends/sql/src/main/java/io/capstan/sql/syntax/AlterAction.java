@@ -89,4 +89,10 @@ public sealed interface AlterAction {
 
     /// An action that asks for what holds anyway.
     record WithoutEffect() implements AlterAction {}
+
+    /// ENABLE or DISABLE ROW LEVEL SECURITY, or with `forces` FORCE or NO FORCE.
+    record SetRowSecurity(boolean forces, boolean on) implements AlterAction {}
+
+    /// OWNER TO.
+    record SetOwner(RoleName owner) implements AlterAction {}
 }

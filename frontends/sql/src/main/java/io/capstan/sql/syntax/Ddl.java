@@ -72,8 +72,9 @@ public sealed interface Ddl extends Statement {
             List<SequenceOption> options)
             implements Ddl {}
 
-    /// CREATE SCHEMA, with the statements that fill it.
-    record CreateSchema(String name, boolean ifNotExists, List<Statement> elements)
+    /// CREATE SCHEMA, with the statements that fill it. An empty name stands for that of the owner.
+    record CreateSchema(
+            String name, boolean ifNotExists, List<Statement> elements, @Nullable RoleName owner)
             implements Ddl {}
 
     /// CREATE DATABASE.

@@ -1,58 +1,56 @@
 package io.capstan.sql.syntax;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A statement about roles or privileges.
+/// A statement about the roles of the cluster.
 public sealed interface RoleStatement {
-    /// CREATE or ALTER of a ROLE or USER. An option is null if it is not given; an empty password
-    /// stands for `PASSWORD NULL`.
+    /// CREATE or ALTER of a ROLE, USER or GROUP.
+    ///
+    /// @param options by their positive names, such as `login`; a flag is `true` or `false`
+    /// @param password null if it is not given, and empty for `PASSWORD NULL`
     record Define(
             boolean creates,
-            String name,
-            @Nullable Boolean login,
-            @Nullable Boolean superuser,
+            RoleName role,
+            Map<String, String> options,
             @Nullable String password,
-            List<String> memberOf)
+            List<RoleName> memberOf,
+            List<RoleName> members,
+            List<RoleName> admins)
             implements RoleStatement {
         @Override
         public String toString() {
-            return command() + " " + name;
+            return command() + " " + role.name();
         }
     }
 
-    /// DROP ROLE or DROP USER.
-    record Drop(List<String> names, boolean ifExists) implements RoleStatement {}
+    /// DROP ROLE.
+    record Drop(List<RoleName> roles, boolean ifExists) implements RoleStatement {}
 
-    /// GRANT or REVOKE of roles.
-    record Membership(boolean grants, List<String> roles, List<String> members)
-            implements RoleStatement {}
+    /// `ALTER ROLE name RENAME TO newName`.
+    record Rename(String name, String newName) implements RoleStatement {}
 
-    /// GRANT or REVOKE of privileges, which are in lower case.
-    record Privileges(
+    /// `COMMENT ON ROLE`; a null text removes the comment.
+    record Comment(String name, @Nullable String text) implements RoleStatement {}
+
+    /// GRANT or REVOKE of roles, or ALTER GROUP. A REVOKE with `adminOption` takes only that.
+    record Membership(
+            String command,
             boolean grants,
-            List<String> privileges,
-            Target target,
-            List<QualifiedName> objects,
-            List<String> roles)
+            List<RoleName> roles,
+            List<RoleName> members,
+            boolean adminOption)
             implements RoleStatement {}
-
-    /// What follows ON.
-    enum Target {
-        TABLE,
-        SEQUENCE,
-        TABLES_IN_SCHEMA,
-        SCHEMA,
-        DATABASE
-    }
 
     /// The command tag.
     default String command() {
         return switch (this) {
             case Define define -> define.creates() ? "CREATE ROLE" : "ALTER ROLE";
             case Drop _ -> "DROP ROLE";
-            case Membership change -> change.grants() ? "GRANT ROLE" : "REVOKE ROLE";
-            case Privileges change -> change.grants() ? "GRANT" : "REVOKE";
+            case Rename _ -> "ALTER ROLE";
+            case Comment _ -> "COMMENT";
+            case Membership change -> change.command();
         };
     }
 }

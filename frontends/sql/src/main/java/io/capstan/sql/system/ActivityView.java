@@ -8,7 +8,6 @@ import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 import static io.capstan.sql.type.SqlType.XID;
 
-import io.capstan.core.access.Grant;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.activity.LockGroup;
 import io.capstan.sql.activity.LockTarget;
@@ -59,12 +58,12 @@ final class ActivityView {
 
     private static Stream<Row> rows(CatalogObjects objects) {
         SystemSession reader = objects.session();
-        boolean seesAll = reader.roles().permissions(reader.user()).include(Grant.EVERYTHING);
+
         return reader.clusterActivity().sessions().stream()
                 .map(session ->
                         new Row(
                                 session,
-                                seesAll || session.user().equals(reader.user()),
+                                reader.access().seesActivityOf(session.user()),
                                 waitOf(session, reader.clusterActivity())));
     }
 

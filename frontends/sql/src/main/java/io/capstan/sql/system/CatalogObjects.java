@@ -1,6 +1,5 @@
 package io.capstan.sql.system;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
@@ -17,6 +16,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -138,8 +138,7 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
 
     /// Whether the user may see the sequence's value. Drawing from it would show that too.
     boolean mayRead(SequenceDefinition sequence) {
-        return session.has(session.user(), Privilege.READ, sequence)
-                || session.has(session.user(), Privilege.WRITE, sequence);
+        return session.access().rights().hasAny(sequence, SqlPrivilege.bits("rU"));
     }
 
     boolean servesIdentityColumn(RelationInfo.Sequence sequence) {

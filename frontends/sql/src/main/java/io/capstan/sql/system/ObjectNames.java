@@ -1,11 +1,13 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
@@ -48,10 +50,7 @@ public final class ObjectNames {
                             .map(FunctionInfo::nameWithTypes)
                             .or(() ->
                                     RoutineInfo.find(objects, oid).map(RoutineInfo::nameWithTypes));
-            case REGROLE ->
-                    oid == Oids.OWNER
-                            ? Optional.of(Identifiers.quote(objects.session().user()))
-                            : Optional.empty();
+            case REGROLE -> RoleTables.nameOf(objects.session(), oid).map(Identifiers::quote);
             default -> throw new IllegalArgumentException(kind + " does not name catalog objects");
         };
     }
@@ -68,9 +67,10 @@ public final class ObjectNames {
                             .filter(oids -> oids.size() == 1)
                             .map(List::getFirst);
             case REGROLE ->
-                    unqualified(name).equals(objects.session().user())
-                            ? Optional.of(Oids.OWNER)
-                            : Optional.empty();
+                    objects.session()
+                            .access()
+                            .find(RoleName.of(unqualified(name)))
+                            .map(RoleGraph::oid);
             default -> throw new IllegalArgumentException(kind + " does not name catalog objects");
         };
     }

@@ -6,7 +6,6 @@ import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TEXT;
 
-import io.capstan.core.access.Grant;
 import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.CommandProgress.Report;
 import io.capstan.sql.activity.SessionReport;
@@ -73,7 +72,7 @@ final class ProgressViews {
 
     private static Stream<Row> rows(CatalogObjects objects, boolean ofCopies) {
         SystemSession reader = objects.session();
-        boolean seesAll = reader.roles().permissions(reader.user()).include(Grant.EVERYTHING);
+
         List<Row> rows = new ArrayList<>();
         for (SessionReport session : reader.clusterActivity().sessions()) {
             Report progress = session.work().command();
@@ -81,10 +80,7 @@ final class ProgressViews {
                     && progress.isCopy() == ofCopies
                     && !progress.command().startsWith("DROP"))
                 rows.add(
-                        new Row(
-                                session,
-                                progress,
-                                seesAll || session.user().equals(reader.user())));
+                        new Row(session, progress, reader.access().seesActivityOf(session.user())));
         }
         return rows.stream();
     }

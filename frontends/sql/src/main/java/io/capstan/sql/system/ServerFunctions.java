@@ -51,9 +51,8 @@ final class ServerFunctions {
     }
 
     private static String userName(Arguments a) {
-        return a.int8(0) == Oids.OWNER
-                ? a.context().service(SystemSession.class).user()
-                : "unknown (OID=" + a.int8(0) + ")";
+        return RoleTables.nameOf(a.context().service(SystemSession.class), a.int8(0))
+                .orElse("unknown (OID=" + a.int8(0) + ")");
     }
 
     private static Object keywordRow(Arguments a, Keyword keyword) {

@@ -2,29 +2,22 @@ package io.capstan.sql.system;
 
 import static io.capstan.sql.system.SystemTable.inPgCatalog;
 import static io.capstan.sql.type.SqlType.ACLITEM;
-import static io.capstan.sql.type.SqlType.BOOL;
 import static io.capstan.sql.type.SqlType.CHAR;
 import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.REGPROC;
 import static io.capstan.sql.type.SqlType.TEXT;
-import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 import static io.capstan.sql.type.SqlType.XID;
 
-import io.capstan.core.access.Grant;
-import io.capstan.core.access.Role;
-import io.capstan.core.access.Roles;
+import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.system.SystemSession.Setting;
 import io.capstan.sql.system.SystemSession.StoredSetting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The tables of `pg_catalog` about databases, roles, settings and storage.
 final class ServerTables {
@@ -36,8 +29,6 @@ final class ServerTables {
     static List<SystemTable<?>> all() {
         return List.of(
                 pgDatabase(),
-                pgRoles(),
-                pgUser(),
                 pgSettings(),
                 pgDbRoleSetting(),
                 pgTablespace(),
@@ -53,9 +44,7 @@ final class ServerTables {
     }
 
     static int roleOid(CatalogObjects objects, String name) {
-        return name.equals(objects.session().user())
-                ? Oids.OWNER
-                : name.hashCode() & Integer.MAX_VALUE;
+        return RoleGraph.oid(objects.session().access().roles().stored(name));
     }
 
     private static SystemTable<?> pgDatabase() {
@@ -78,34 +67,6 @@ final class ServerTables {
                 .build();
     }
 
-    /// Objects have no owners, so the session's user appears as the owner of all.
-    private record RoleRow(
-            long oid,
-            String name,
-            boolean canLogIn,
-            boolean isAdministrator,
-            @Nullable List<String> settings) {}
-
-    private static Stream<RoleRow> roles(CatalogObjects objects) {
-        List<StoredSetting> stored = objects.session().storedSettingsAtHand();
-        Roles roles = objects.session().roles();
-        SortedSet<String> names = new TreeSet<>();
-        roles.all().forEach(role -> names.add(role.name()));
-        // Every name is a user of an insecure cluster, and psql's \drds looks these up here.
-        if (!objects.session().isSecure()) stored.forEach(setting -> names.add(setting.role()));
-        names.remove("");
-        Map<Scope, List<String>> settings = byScope(stored);
-        return names.stream()
-                .map(name ->
-                        new RoleRow(
-                                roleOid(objects, name),
-                                name,
-                                roles.find(name).map(Role::canLogIn).orElse(true),
-                                roles.find(name).isEmpty()
-                                        || roles.permissions(name).include(Grant.EVERYTHING),
-                                settings.get(new Scope("", name))));
-    }
-
     private record Scope(String database, String role) {}
 
     private static Map<Scope, List<String>> byScope(List<StoredSetting> settings) {
@@ -125,37 +86,6 @@ final class ServerTables {
                 .column("setdatabase", OID, row -> databaseOid(row.getKey().database()))
                 .lookup("setrole", OID, (objects, row) -> roleOid(objects, row.getKey().role()))
                 .column("setconfig", TEXT.array(), Map.Entry::getValue)
-                .build();
-    }
-
-    private static SystemTable<?> pgRoles() {
-        return inPgCatalog("pg_roles", 12_000, ServerTables::roles)
-                .column("rolname", NAME, RoleRow::name)
-                .column("rolsuper", BOOL, RoleRow::isAdministrator)
-                .flags(true, "rolinherit")
-                .flags(false, "rolcreaterole")
-                .column("rolcreatedb", BOOL, RoleRow::isAdministrator)
-                .column("rolcanlogin", BOOL, RoleRow::canLogIn)
-                .flags(false, "rolreplication")
-                .constant("rolconnlimit", INT4, -1)
-                .constant("rolpassword", TEXT, "********")
-                .nulls(TIMESTAMPTZ, "rolvaliduntil")
-                .flags(false, "rolbypassrls")
-                .column("rolconfig", TEXT.array(), RoleRow::settings)
-                .column("oid", OID, RoleRow::oid)
-                .build();
-    }
-
-    private static SystemTable<?> pgUser() {
-        return inPgCatalog("pg_user", 12_014, objects -> roles(objects).filter(RoleRow::canLogIn))
-                .column("usename", NAME, RoleRow::name)
-                .column("usesysid", OID, RoleRow::oid)
-                .column("usecreatedb", BOOL, RoleRow::isAdministrator)
-                .column("usesuper", BOOL, RoleRow::isAdministrator)
-                .flags(false, "userepl", "usebypassrls")
-                .constant("passwd", TEXT, "********")
-                .nulls(TIMESTAMPTZ, "valuntil")
-                .column("useconfig", TEXT.array(), RoleRow::settings)
                 .build();
     }
 

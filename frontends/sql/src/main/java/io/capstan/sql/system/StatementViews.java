@@ -7,7 +7,6 @@ import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
-import io.capstan.core.access.Grant;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.activity.StatementKey;
 import io.capstan.sql.activity.StatementReport;
@@ -114,14 +113,14 @@ final class StatementViews {
 
     private static Stream<Row> rows(CatalogObjects objects) {
         SystemSession reader = objects.session();
-        boolean seesAll = isAdministrator(reader);
+
         return reader.clusterActivity().statements().statements().stream()
                 .map(totals ->
-                        new Row(totals, seesAll || totals.key().user().equals(reader.user())));
+                        new Row(totals, reader.access().seesActivityOf(totals.key().user())));
     }
 
     private static boolean isAdministrator(SystemSession session) {
-        return session.roles().permissions(session.user()).include(Grant.EVERYTHING);
+        return session.access().isSuperuser();
     }
 
     private static String reset(Arguments call) {

@@ -6,7 +6,6 @@ import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
-import io.capstan.core.access.Privilege;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.type.SqlType;
@@ -148,10 +147,12 @@ final class StatisticsViews {
         Map<Integer, List<ColumnStatistics>> all = session.columnStatistics();
         return objects.tables()
                 .filter(table -> current(objects, table).isPresent())
-                .filter(table -> session.has(session.user(), Privilege.READ, table.definition()))
                 .flatMap(table ->
                         all.getOrDefault(table.oid(), List.of()).stream()
                                 .filter(column -> table.definition().position(column.number()) >= 0)
+                                .filter(column ->
+                                        session.access()
+                                                .seesAllValues(table.definition(), column.number()))
                                 .map(column -> new AnalyzedColumn(table, column)));
     }
 

@@ -43,6 +43,9 @@ public final class SystemCatalog {
         all.add(StatisticsObjectTables.pgStatisticExt());
 
         // Privileges
+        all.addAll(RoleTables.all());
+        all.addAll(PolicyTables.all());
+        all.addAll(StandardPrivilegeViews.all());
         all.addAll(ServerTables.all());
 
         // Sessions

@@ -206,10 +206,12 @@ public final class SystemFunctions {
 
     /// psql's queries name these. No oid belongs to an object of the kinds they describe.
     private void addAbsentFeatures() {
-        for (String call :
-                List.of("pg_get_function_sqlbody(oid)", "shobj_description(oid, name)")) {
+        for (String call : List.of("pg_get_function_sqlbody(oid)")) {
             add(call + " text", (_, _) -> Optional.empty());
         }
+        add(
+                "shobj_description(oid, name) text",
+                (objects, a) -> RoleTables.comment(objects, a.int8(0), a.text(1)));
         for (String kind : List.of("statistics_obj", "ts_config", "conversion", "opfamily")) {
             add("pg_" + kind + "_is_visible(oid) bool", (_, _) -> Optional.empty());
         }

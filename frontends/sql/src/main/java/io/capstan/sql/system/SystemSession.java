@@ -1,13 +1,11 @@
 package io.capstan.sql.system;
 
-import io.capstan.core.access.Privilege;
-import io.capstan.core.access.Roles;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.ColumnStatistics;
-import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -63,12 +61,9 @@ public interface SystemSession extends TypeContext {
 
     ClusterActivity clusterActivity();
 
-    Roles roles();
+    SessionAccess access();
 
     boolean isSecure();
-
-    /// Whether the role has the privilege on a schema or relation.
-    boolean has(String role, Privilege privilege, CatalogEntry entry);
 
     String database();
 

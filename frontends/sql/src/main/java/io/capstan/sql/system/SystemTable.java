@@ -88,6 +88,7 @@ final class SystemTable<T> implements VirtualTable {
             if (added.table().equals(name))
                 added.source().apply(objects).forEach(row -> rows.add(values(row)));
         }
+        new AccessColumns(objects, columns, rows).complete(schema, name);
         return rows;
     }
 
@@ -191,7 +192,10 @@ final class SystemTable<T> implements VirtualTable {
         }
 
         Builder<T> ownerName(String columnName) {
-            return lookup(columnName, SqlType.NAME, (objects, _) -> objects.session().user());
+            return lookup(
+                    columnName,
+                    SqlType.NAME,
+                    (objects, _) -> objects.session().access().roles().firstName());
         }
 
         /// The three columns by which `information_schema` names an object.

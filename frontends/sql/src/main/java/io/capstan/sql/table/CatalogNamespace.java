@@ -21,7 +21,9 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.transaction.Database;
@@ -77,6 +79,10 @@ public final class CatalogNamespace implements Namespace {
         return new CatalogNamespace(otherCatalog, searchPath, database, builtIns);
     }
 
+    public CatalogNamespace withoutSearchPath() {
+        return new CatalogNamespace(catalog, List.of(), database, builtIns);
+    }
+
     public CatalogNamespace readThrough(SqlTransaction earlier) {
         CatalogNamespace names = with(earlier.catalog());
         names.past = earlier;
@@ -86,6 +92,10 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public Namespace asOf(Expr time) {
         return builtIns.asOf(time);
+    }
+
+    public KvDatabase store() {
+        return database.store();
     }
 
     public SqlCatalog catalog() {
@@ -175,6 +185,11 @@ public final class CatalogNamespace implements Namespace {
         for (int i = 0; found.isEmpty() && i < searchPath.size(); i++)
             found = relation(searchPath.get(i), name);
         return found;
+    }
+
+    @Override
+    public boolean isBarrier(View view) {
+        return ViewOptions.of(catalog, view.oid()).securityBarrier();
     }
 
     @Override

@@ -27,7 +27,19 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
                 return Optional.of(names.relation(found, dependency.lastColumnNumber()));
             }
         }
-        return names.relation(schema, name);
+        // A temporary table of the reader must not take the place of a system table.
+        return names.relation(schema == null ? CatalogNamespace.SYSTEM_SCHEMA : schema, name)
+                .or(() -> names.relation(schema, name));
+    }
+
+    @Override
+    public int viewOid() {
+        return view.oid();
+    }
+
+    @Override
+    public boolean isBarrier(View inner) {
+        return names.isBarrier(inner);
     }
 
     @Override

@@ -164,7 +164,7 @@ class StoredSettingsTest {
         assertThat(db.outcome("alter database capstan set nonsense = 1")).isEqualTo("42704");
         assertThat(db.outcome("alter database capstan set lock_timeout = soon")).isEqualTo("22023");
         assertThat(db.outcome("alter role all set server_version = '1'")).isEqualTo("55P02");
-        assertThat(db.outcome("alter role ann set role = bob")).isEqualTo("0A000");
+
         assertThat(db.outcome("begin read only; alter role ann set jit = on")).isEqualTo("25006");
     }
 }

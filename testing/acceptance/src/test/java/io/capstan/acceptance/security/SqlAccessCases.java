@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.access.RoleChange;
 import io.capstan.server.telemetry.DisplayNames;
 import io.capstan.server.telemetry.Telemetry;
 import java.sql.Connection;
@@ -47,8 +49,8 @@ abstract class SqlAccessCases {
                 """
                 create role viewers;
                 create user shop password 'first' in role viewers;
-                grant select on shown to viewers;
-                grant insert, update, delete on inbox to shop;
+                grant read on shown to viewers;
+                grant write on inbox to shop;
                 grant administer on schema own, spare to shop\
                 """);
         app = connect("shop", "first");
@@ -110,6 +112,11 @@ abstract class SqlAccessCases {
                 "vacuum",
                 "create role other",
                 "grant select on hidden to shop",
+                "set role dba",
+                "set session authorization dba",
+                "alter table own.base owner to shop",
+                "create policy open on shown using (true)",
+                "select rolpassword from pg_authid",
                 "alter role dba set jit = on",
                 "alter role all set jit = on",
                 "alter database capstan set jit = on",
@@ -224,18 +231,26 @@ abstract class SqlAccessCases {
 
     @Test
     void aRevocationLeavesWhatItDoesNotName() throws SQLException {
+        cluster.user(
+                "carl",
+                Grant.EVERYTHING,
+                Grant.on(Privilege.CREATE, "capstan/public/*"),
+                Grant.on(Privilege.CREATE, "capstan/*"));
+        eventually(() ->
+                assertThat(asAdmin("select count(*) from pg_roles where rolname = 'carl'"))
+                        .isEqualTo("1"));
         run(
                 admin,
                 """
-                create role carl superuser;
-                grant administer on schema spare to carl; grant create on schema public to carl;
-                grant create on database capstan to carl; grant select on shown to carl;
+
+                grant administer on schema spare to carl; grant read on shown to carl;
                 alter role carl nosuperuser; revoke create on database capstan from carl;
                 revoke all on shown from carl; revoke all on all tables in schema public from carl\
                 """);
         assertThat(cluster.root.roles().permissions("carl").grants())
                 .map(Grant::toString)
-                .containsExactly("administer on capstan/spare/*", "create on capstan/public/*");
+                .containsExactlyInAnyOrder(
+                        "administer on capstan/spare/*", "create on capstan/public/*");
     }
 
     @Test
@@ -284,6 +299,14 @@ abstract class SqlAccessCases {
         assertThat(cluster.log()).containsPattern("shard s\\d+ of orders on n\\d became leader");
     }
 
+    private String asAdmin(String sql) {
+        try {
+            return run(admin, sql);
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     private String warning(String sql) throws SQLException {
         try (Statement statement = admin.createStatement()) {
             statement.execute(sql);
@@ -303,10 +326,66 @@ abstract class SqlAccessCases {
         run(admin, "drop role if exists missing");
         assertFails("42704", () -> run(admin, "grant select on shown to missing"));
         assertFails("42710", () -> run(admin, "create role viewers"));
-        assertFails("0A000", () -> run(admin, "grant insert on shown to shop"));
-        assertFails("0A000", () -> run(admin, "create user late valid until '2030-01-01'"));
-        assertFails("25001", () -> run(admin, "begin; grant select on hidden to shop"));
-        run(admin, "rollback");
+        assertFails("0A000", () -> run(admin, "grant insert on orders to shop"));
+    }
+
+    @Test
+    void rolesAndPrivilegesChangeWithTheirTransaction() throws SQLException {
+        run(admin, "begin; create role undone; grant select on hidden to undone, shop; rollback");
+        assertThat(cluster.root.roles().find("undone")).isEmpty();
+        assertFails("42501", () -> run(app, "table hidden"));
+    }
+
+    @Test
+    void aPasswordEndsAtItsTimeAndConnectionsAtTheirLimit() throws SQLException {
+        run(admin, "create user late password 'once' valid until '2001-01-01'");
+        assertFails("28P01", () -> connect("late", "once").close());
+        run(admin, "alter user late valid until 'infinity' connection limit 1");
+        try (Connection _ = connect("late", "once")) {
+            assertFails("53300", () -> connect("late", "once").close());
+        }
+    }
+
+    @Test
+    void aUserWithCreateRoleManagesOthers() throws SQLException {
+        run(admin, "create user registrar password 'once' createrole");
+        try (Connection registrar = connect("registrar", "once")) {
+            run(registrar, "create role hired noinherit in role viewers");
+            assertFails("42501", () -> run(registrar, "grant dba to registrar"));
+        }
+        assertThat(cluster.root.roles().permissions("hired").grants()).isEmpty();
+    }
+
+    @Test
+    void aRoleThatIsDroppedWithoutSqlLosesItsPrivileges() throws SQLException {
+        run(
+                admin,
+                "create role gone; create table left_over (n int); grant select on left_over to gone");
+        cluster.root.changeRoles(List.of(new RoleChange.Drop("gone", false)));
+        eventually(() ->
+                assertThat(asAdmin("select relacl from pg_class where relname = 'left_over'"))
+                        .doesNotContain("gone"));
+    }
+
+    @Test
+    void aGrantByNameDoesNotLendTheRightsOfAViewsOwner() throws SQLException {
+        run(admin, "create view own.lent as select ''::text as note");
+        run(app, "create or replace view own.lent as select note from hidden");
+        assertFails("42501", () -> run(app, "table own.lent"));
+    }
+
+    @Test
+    void policiesHoldForGrantsByName() throws SQLException {
+        run(
+                admin,
+                """
+                create table mail (id int primary key, reader name, body text);
+                insert into mail values (1, 'shop', '1'), (2, 'dba', 'secret');
+                alter table mail enable row level security; grant read on mail to shop;
+                create policy own on mail using (reader = current_user)\
+                """);
+        assertThat(run(app, "select sum(body::int) from mail where body::int > 0")).isEqualTo("1");
+        assertFails("42501", () -> run(app, "show ranges from table mail"));
     }
 
     private Connection connect(String user, String password) throws SQLException {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record ParsedSettings(
         ZoneId timeZone,
         TextStyle style,
+        String user,
         List<String> searchPath,
         @Nullable Consistency level,
         PushdownMode pushdown,
@@ -34,12 +35,16 @@ public record ParsedSettings(
     static ParsedSettings of(Function<Setting, String> values) {
         Function<Setting, Long> millis =
                 setting -> (long) Amount.TIMEOUT.parse(setting, values.apply(setting));
+        String role = values.apply(Setting.ROLE);
+        String user =
+                role.equals(Setting.ROLE.initialValue())
+                        ? values.apply(Setting.SESSION_AUTHORIZATION)
+                        : role;
         return new ParsedSettings(
                 TimeZones.parse(values.apply(Setting.TIME_ZONE)),
                 style(values),
-                schemas(
-                        values.apply(Setting.SEARCH_PATH),
-                        values.apply(Setting.SESSION_AUTHORIZATION)),
+                user,
+                schemas(values.apply(Setting.SEARCH_PATH), user),
                 SettingType.level(values.apply(Setting.CONSISTENCY)).orElse(null),
                 PushdownMode.valueOf(values.apply(Setting.PUSHDOWN).toUpperCase(Locale.ROOT)),
                 (long)

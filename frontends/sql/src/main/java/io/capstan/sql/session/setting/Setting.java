@@ -136,8 +136,9 @@ public enum Setting implements SettingDefinition {
             "origin",
             fixed("origin"),
             "Foreign keys are always checked."),
-    ROLE("role", "none", ANY_TEXT, "A session has the privileges of the user who connected."),
-    ROW_SECURITY("row_security", "on", BOOLEAN, "No effect: there are no row policies."),
+    ROLE("role", "none", ANY_TEXT, "The role whose privileges the session has."),
+    ROW_SECURITY(
+            "row_security", "on", BOOLEAN, "If off, a query fails where a policy would apply."),
     SEARCH_PATH("search_path", "\"$user\", public", ANY_TEXT, "The schemas of unqualified names."),
     SERVER_ENCODING("server_encoding", "UTF8", READ_ONLY, "The character set of stored text."),
     SERVER_VERSION(
@@ -145,7 +146,7 @@ public enum Setting implements SettingDefinition {
     SERVER_VERSION_NUMBER(
             "server_version_num", "150000", READ_ONLY, "The same version as a number."),
     SESSION_AUTHORIZATION(
-            "session_authorization", "", ANY_TEXT, "A session belongs to the user who connected."),
+            "session_authorization", "", ANY_TEXT, "The user as whom the session runs."),
     STANDARD_STRINGS(
             "standard_conforming_strings",
             "on",

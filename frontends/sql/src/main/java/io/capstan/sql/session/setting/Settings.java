@@ -2,6 +2,7 @@ package io.capstan.sql.session.setting;
 
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
@@ -36,33 +37,37 @@ public final class Settings {
 
     private final SqlClient client;
     private final SessionActivity activity;
-    private final String user;
-    private final BooleanSupplier isAdministrator;
+    private final SessionRoles roles;
     private final Set<String> chosenByClient;
     private Snapshot atConnection;
     private Snapshot atTransactionStart;
     private Snapshot current;
     private boolean modesFixed;
+    private BooleanSupplier inDefiner = () -> false;
 
     public Settings(
             OpenSessionRequest request,
             SqlClient client,
             SessionActivity activity,
-            BooleanSupplier isAdministrator) {
+            SessionRoles roles) {
         this.activity = activity;
         this.client = client;
-        this.user = request.user();
-        this.isAdministrator = isAdministrator;
+        this.roles = roles;
         Map<String, String> values = new TreeMap<>();
         request.settings()
-                .forEach((name, value) ->
-                        values.put(canonicalName(name), normalize(name, value, user)));
+                .forEach((name, value) -> values.put(canonicalName(name), normalize(name, value)));
         values.put(Setting.SESSION_AUTHORIZATION.sqlName(), request.user());
-        request.settings().keySet().forEach(this::requireRightToSet);
+
         chosenByClient = values.keySet();
         atConnection = snapshotOf(values, values);
         atTransactionStart = atConnection;
         current = atConnection;
+    }
+
+    /// Checks the client's parameters, once the session's roles are known, and reports the values.
+    public void start() {
+        atConnection.session().forEach(this::requireRightToBecome);
+        if (!roles.isSuperuser(roles.login())) chosenByClient.forEach(this::requireRightToSet);
         activity.setApplication(get(Setting.APPLICATION_NAME));
         for (Setting setting : Setting.REPORTED)
             client.parameterChanged(setting.sqlName(), get(setting));
@@ -86,7 +91,8 @@ public final class Settings {
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_ISOLATION);
         if (setting == Setting.TRANSACTION_READ_ONLY)
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_READ_ONLY);
-        if (setting == Setting.IS_SUPERUSER) return isAdministrator.getAsBoolean() ? "on" : "off";
+        if (setting == Setting.IS_SUPERUSER)
+            return roles.isSuperuser(parsed().user()) ? "on" : "off";
         return setting.initialValue();
     }
 
@@ -145,12 +151,21 @@ public final class Settings {
         requireRightToSet(name);
         String normalized =
                 value != null
-                        ? normalize(name, completed(setting, value), user)
+                        ? normalize(name, completed(setting, value))
                         : atConnection
                                 .session()
                                 .getOrDefault(key, setting == null ? "" : setting.initialValue());
         if (setting != null && modesFixed && !normalized.equals(get(setting)))
             refuseChangeOfMode(setting);
+        if (value != null) requireRightToBecome(key, normalized);
+        if (inDefiner.getAsBoolean()
+                && (setting == Setting.ROLE || setting == Setting.SESSION_AUTHORIZATION))
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "cannot set parameter \"%s\" within security-definer function",
+                    key);
+        if (setting == Setting.SESSION_AUTHORIZATION)
+            set(Setting.ROLE.sqlName(), value == null ? null : Setting.ROLE.initialValue(), local);
         boolean endsWithTransaction =
                 local
                         || setting == Setting.TRANSACTION_ISOLATION
@@ -170,23 +185,35 @@ public final class Settings {
                 : value;
     }
 
+    private void requireRightToBecome(String setting, String role) {
+        if (setting.equals(Setting.SESSION_AUTHORIZATION.sqlName()))
+            roles.requireRightToBecome(role);
+        if (setting.equals(Setting.ROLE.sqlName()) && !role.equals(Setting.ROLE.initialValue()))
+            roles.requireMember(get(Setting.SESSION_AUTHORIZATION), role);
+    }
+
+    /// While `running` holds, the session cannot change its role.
+    public void fixRoleWhile(BooleanSupplier running) {
+        inDefiner = running;
+    }
+
     /// Otherwise a user could fill the node's log, or stay out of it.
     public void requireRightToSet(String name) {
         if (name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName())
-                && !isAdministrator.getAsBoolean())
+                && !roles.isSuperuser(parsed().user()))
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied to set parameter \"%s\"",
                     Setting.LOG_MIN_DURATION.sqlName());
     }
 
-    /// Throws unless new sessions of `role` can start with this value. Empty is every role.
-    public static void requireStorable(String name, String value, String role) {
+    /// Throws unless new sessions can start with this value.
+    public static void requireStorable(String name, String value) {
         SettingDefinition setting = Setting.find(name).orElse(null);
         if (setting == Setting.TRANSACTION_ISOLATION || setting == Setting.TRANSACTION_READ_ONLY)
             throw SqlException.unsupported("a stored value of " + name)
                     .withHint("Set default_" + name + ".");
-        var _ = normalize(name, value, role);
+        var _ = normalize(name, value);
     }
 
     /// Changes what RESET returns to, and the present value unless SET has changed that. The
@@ -194,7 +221,8 @@ public final class Settings {
     public void setDefault(String name, String value) {
         String key = canonicalName(name);
         if (chosenByClient.contains(key)) return;
-        String normalized = normalize(name, value, user);
+        String normalized = normalize(name, value);
+        requireRightToBecome(key, normalized);
         Map<String, String> defaults = with(atConnection.session(), key, normalized);
         if (Objects.equals(current.session().get(key), atConnection.session().get(key))) {
             Map<String, String> values = with(current.session(), key, normalized);
@@ -204,13 +232,18 @@ public final class Settings {
         atConnection = snapshotOf(defaults, defaults);
     }
 
-    /// Resets everything but the modes of the running transaction.
+    /// Resets everything but the roles and the modes of the running transaction.
     public void resetAll() {
+        Map<String, String> session = new TreeMap<>(atConnection.session());
         Map<String, String> effective = new TreeMap<>(atConnection.session());
+        for (Setting role : List.of(Setting.SESSION_AUTHORIZATION, Setting.ROLE)) {
+            session.put(role.sqlName(), valueIn(current.session(), role));
+            effective.put(role.sqlName(), get(role));
+        }
         for (Setting mode : List.of(Setting.TRANSACTION_ISOLATION, Setting.TRANSACTION_READ_ONLY))
             effective.put(mode.sqlName(), get(mode));
         if (modesFixed) effective.put(Setting.CONSISTENCY.sqlName(), get(Setting.CONSISTENCY));
-        restore(snapshotOf(atConnection.session(), effective));
+        restore(snapshotOf(session, effective));
     }
 
     /// The store's transaction has begun, so its modes cannot change any more.
@@ -231,7 +264,12 @@ public final class Settings {
 
     public void restore(Snapshot snapshot) {
         Map<String, String> old = current.effective();
+        boolean changesUser = !snapshot.parsed().user().equals(parsed().user());
         current = snapshot;
+        if (changesUser)
+            client.parameterChanged(
+                    Setting.IS_SUPERUSER.sqlName(),
+                    roles.wasSuperuser(parsed().user()) ? "on" : "off");
         activity.setApplication(get(Setting.APPLICATION_NAME));
         for (Setting setting : Setting.REPORTED) {
             if (!valueIn(current.effective(), setting).equals(valueIn(old, setting)))
@@ -286,7 +324,7 @@ public final class Settings {
                 session, effective, ParsedSettings.of(setting -> valueIn(effective, setting)));
     }
 
-    private static String normalize(String name, String value, String user) {
+    private static String normalize(String name, String value) {
         if (name.length() + value.length() > MAX_SETTING_CHARACTERS)
             throw SqlErrors.of(
                     SqlState.CONFIGURATION_LIMIT_EXCEEDED,
@@ -294,11 +332,7 @@ public final class Settings {
                     MAX_SETTING_CHARACTERS);
         SettingDefinition setting = Setting.find(name).orElse(null);
         if (setting == null) return value;
-        boolean namesUser =
-                setting == Setting.SESSION_AUTHORIZATION
-                        || (setting == Setting.ROLE && !value.equals(setting.initialValue()));
-        if (namesUser && !value.equals(user))
-            throw setting.unsupported(value).withHint("Connect as " + value + ".");
+
         return setting.normalize(value);
     }
 

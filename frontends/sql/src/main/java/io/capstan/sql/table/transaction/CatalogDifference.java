@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
@@ -95,6 +96,7 @@ final class CatalogDifference {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
             ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
             if (table.equals(old)
+                    && !AccessList.isNarrowed(before, edited, table.oid())
                     && before.childrenConcerningWriters(table.oid())
                             .equals(edited.childrenConcerningWriters(table.oid()))
                     && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))

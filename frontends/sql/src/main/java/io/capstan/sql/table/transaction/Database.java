@@ -90,6 +90,15 @@ public final class Database {
         return cache.get(name);
     }
 
+    /// That of any database, read in a transaction of its own.
+    public SqlCatalog newestCatalogOf(String database) {
+        Database other =
+                database.equals(name)
+                        ? this
+                        : new Database(store, database, cache, waitLimit, this::unixMicros);
+        return other.computeSeparately(other::readCatalog);
+    }
+
     /// A number for an oid, storage id or counter. It is never given out again, even after a
     /// rollback, because rows may already have been written under it.
     public int newId() {

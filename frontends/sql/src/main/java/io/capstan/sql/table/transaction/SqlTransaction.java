@@ -122,6 +122,10 @@ public final class SqlTransaction {
         }
     }
 
+    public boolean readsThePast() {
+        return readsThePast;
+    }
+
     public Database database() {
         return database;
     }

@@ -81,7 +81,7 @@ public record StoredSettings(@Nullable String database) {
         });
     }
 
-    private void change(KvTransaction transaction, Consumer<List<Entry>> edit) {
+    void change(KvTransaction transaction, Consumer<List<Entry>> edit) {
         Bytes key = StorageKeys.SETTINGS;
         List<Entry> entries =
                 decode(transaction.lock(keyspace(), key, KvTransaction.LockMode.EXCLUSIVE));

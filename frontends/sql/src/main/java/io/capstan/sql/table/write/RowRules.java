@@ -27,6 +27,7 @@ public final class RowRules {
     private final List<TableColumn> columns;
     private final WriteContext context;
     private final Execution execution;
+    private int allowedSequenceOid;
 
     public RowRules(WritableTable table, WriteContext context) {
         this.table = table;
@@ -62,12 +63,19 @@ public final class RowRules {
             case ColumnDefault.Value value ->
                     value.sequenceOid() == 0
                             ? evaluateDefault(position, row)
-                            : nextValue(value.sequenceOid(), column);
+                            : nextAllowedValue(value.sequenceOid(), column);
         };
     }
 
     private @Nullable Object evaluateDefault(int position, @Nullable Object[] row) {
         return Objects.requireNonNull(table.defaultOf(position)).evaluate(execution, row);
+    }
+
+    private @Nullable Object nextAllowedValue(int sequenceOid, TableColumn column) {
+        if (sequenceOid != allowedSequenceOid)
+            context.requireDrawing(table.definition(), sequenceOid);
+        allowedSequenceOid = sequenceOid;
+        return nextValue(sequenceOid, column);
     }
 
     private @Nullable Object nextValue(int sequenceOid, TableColumn column) {

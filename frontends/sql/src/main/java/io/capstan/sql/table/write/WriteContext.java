@@ -34,4 +34,7 @@ public interface WriteContext extends TableContext {
 
     /// A key for a row of a table without primary key.
     Bytes newRowId();
+
+    /// Fails unless the user may draw from the sequence in a default of the table.
+    void requireDrawing(TableDefinition table, int sequenceOid);
 }

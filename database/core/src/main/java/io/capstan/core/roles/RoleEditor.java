@@ -1,4 +1,4 @@
-package io.capstan.node.control;
+package io.capstan.core.roles;
 
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
@@ -20,19 +20,23 @@ import java.util.stream.Stream;
 /// Invariants
 /// 1. `root` exists, can log in and may do everything.
 /// 2. Every membership names an existing role, and memberships form no cycle.
-final class RoleEditor {
+public final class RoleEditor {
     private final SortedMap<String, Role> roles = new TreeMap<>();
 
-    RoleEditor(Roles before) {
+    private final SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
+
+    public RoleEditor(Roles before) {
         before.all().forEach(this::put);
+        for (String name : roles.keySet())
+            attributes.put(name, new TreeMap<>(before.attributes(name)));
     }
 
-    Roles result() {
-        return new Roles(roles.values());
+    public Roles result() {
+        return new Roles(roles.values(), attributes);
     }
 
     /// Why the change is refused; empty if it was applied.
-    Optional<Outcome.Refused> apply(RoleChange change) {
+    public Optional<Outcome.Refused> apply(RoleChange change) {
         String name = change.role();
         Optional<String> badName = RoleNames.problem(name);
         if (badName.isPresent()) return invalid(badName.get());
@@ -45,18 +49,25 @@ final class RoleEditor {
                     : unknown(name);
         if (name.equals(RoleNames.ROOT)
                 && !(change instanceof RoleChange.SetPassword
-                        || change instanceof RoleChange.Create))
+                        || change instanceof RoleChange.Create
+                        || change instanceof RoleChange.SetAttribute
+                        || change instanceof RoleChange.AddMembership
+                        || change instanceof RoleChange.RemoveMembership))
             return invalid("only the password of root can be changed; create another user");
         return switch (change) {
-            case RoleChange.Create _ ->
+            case RoleChange.Create unused ->
                     Optional.of(
                             new Outcome.Refused(
                                     ErrorCode.ROLE_EXISTS,
                                     "the user or role '"
                                             + name
                                             + "' exists already; choose another name"));
-            case RoleChange.Drop _ -> drop(name);
+            case RoleChange.Drop unused -> drop(name);
             case RoleChange.SetLogin set -> put(role.withLogin(set.canLogIn()));
+            case RoleChange.SetAttribute set -> {
+                attributesOf(name).compute(set.name(), (key, old) -> set.value().orElse(null));
+                yield Optional.empty();
+            }
             case RoleChange.SetPassword set ->
                     set.password().stream().allMatch(PasswordVerifier::isValid)
                             ? put(role.withPassword(set.password()))
@@ -66,21 +77,23 @@ final class RoleEditor {
                                             + " to "
                                             + PasswordVerifier.MAX_ITERATIONS
                                             + " iterations");
-            case RoleChange.AddGrant(_, Grant grant) ->
+            case RoleChange.AddGrant(String unused, Grant grant) ->
                     refusal(grant).or(() -> put(role.withGrants(plus(role.grants(), grant))));
-            case RoleChange.RemoveGrant(_, Grant grant) ->
+            case RoleChange.RemoveGrant(String unused, Grant grant) ->
                     refusal(grant).or(() -> revoke(role, grant, grant::includes));
-            case RoleChange.RemoveExactGrant(_, Grant grant) ->
+            case RoleChange.RemoveExactGrant(String unused, Grant grant) ->
                     refusal(grant).or(() -> revoke(role, grant, grant::equals));
-            case RoleChange.AddMembership(_, String other) -> addMembership(role, other);
-            case RoleChange.RemoveMembership(_, String other) ->
+            case RoleChange.AddMembership(String unused, String other) ->
+                    addMembership(role, other);
+            case RoleChange.RemoveMembership(String unused, String other) ->
                     roles.containsKey(other) ? put(withoutMembership(role, other)) : unknown(other);
         };
     }
 
     private Optional<Outcome.Refused> drop(String name) {
         roles.remove(name);
-        roles.replaceAll((_, role) -> withoutMembership(role, name));
+        attributes.remove(name);
+        roles.replaceAll((key, role) -> withoutMembership(role, name));
         return Optional.empty();
     }
 
@@ -114,7 +127,12 @@ final class RoleEditor {
         return put(role.withMemberOf(plus(role.memberOf(), other)));
     }
 
-    private static Role withoutMembership(Role role, String other) {
+    private SortedMap<String, String> attributesOf(String name) {
+        return attributes.computeIfAbsent(name, key -> new TreeMap<>());
+    }
+
+    private Role withoutMembership(Role role, String other) {
+        attributesOf(role.name()).remove(Roles.ADMIN_OF + other);
         return role.withMemberOf(
                 role.memberOf().stream().filter(each -> !each.equals(other)).toList());
     }

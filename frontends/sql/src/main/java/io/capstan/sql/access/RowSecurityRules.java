@@ -1,0 +1,96 @@
+package io.capstan.sql.access;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.parser.PolicyText;
+import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Need;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.RowPolicies;
+import io.capstan.sql.schema.RowPolicy;
+import io.capstan.sql.schema.RowSecurity;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.SqlPrivilege;
+import io.capstan.sql.table.PolicyNamespace;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides to whom the policies of a table apply: to all but superusers, roles with BYPASSRLS and,
+/// without FORCE, those who administer the table.
+public record RowSecurityRules(SessionAccess access, AccessSession session) {
+    /// All on which the policies that apply to a statement depend.
+    private record Key(Rights rights, RoleGraph graph, boolean isOn) {}
+
+    public static boolean limit(Rights rights, int tableOid) {
+        if (rights.who().bypassesRowSecurity()) return false;
+        RowSecurity security = RowSecurity.of(rights.catalog(), tableOid);
+        return security.isEnabled()
+                && (security.isForced() || !rights.administers(rights.catalog().table(tableOid)));
+    }
+
+    /// Null if the table has no row-level security.
+    public @Nullable Object key(int tableOid) {
+        SqlCatalog catalog = session.catalogOfRights();
+        if (catalog.objects().isEmpty() || !RowSecurity.of(catalog, tableOid).isEnabled())
+            return null;
+        return new Key(access.rights(), access.roles().graph(), session.isRowSecurityOn());
+    }
+
+    public Optional<RowPolicies> policiesOf(BaseTable table, int viewOid) {
+        Rights rights = access.rights().of(access.identityIn(viewOid));
+        if (!limit(rights, table.oid())) return Optional.empty();
+        if (!session.isRowSecurityOn()) throw affected(rights, table);
+        session.transaction().database().waitLimit().requireThread(); // to plan what a policy hides
+        List<RowPolicies.Policy> policies =
+                rights.catalog().childrenOf(RowPolicy.class, table.oid()).stream()
+                        .filter(policy -> policy.roles().stream().anyMatch(rights::actsAs))
+                        .sorted(Comparator.comparing(RowPolicy::name))
+                        .map(policy ->
+                                new RowPolicies.Policy(
+                                        policy.name(),
+                                        policy.isPermissive(),
+                                        policy.privilege(),
+                                        parse(policy.using()),
+                                        parse(policy.check()),
+                                        PolicyText.hasSubquery(
+                                                policy.using() + " " + policy.check())))
+                        .toList();
+        return Optional.of(
+                new RowPolicies(
+                        policies,
+                        new PolicyNamespace(
+                                session.namesOfRights().withoutSearchPath(),
+                                viewOid == 0 ? Need.IN_POLICY : viewOid)));
+    }
+
+    private static @Nullable Expr parse(@Nullable String sql) {
+        return sql == null ? null : Parser.parseExpression(sql);
+    }
+
+    /// For a statement that cannot apply policies.
+    SqlException refusal(Rights rights, Need need) {
+        if (need.privileges() != SqlPrivilege.INSERT.bit() || !session.isRowSecurityOn())
+            return affected(rights, need.relation());
+        return new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "COPY FROM not supported with row-level security")
+                .withHint("Use INSERT statements instead.");
+    }
+
+    private static SqlException affected(Rights rights, Relation table) {
+        SqlException error =
+                SqlErrors.of(
+                        SqlState.INSUFFICIENT_PRIVILEGE,
+                        "query would be affected by row-level security policy for table \"%s\"",
+                        table.name());
+        return rights.administers(rights.catalog().table(table.oid()))
+                ? error.withHint(
+                        "To disable the policy for the table's owner, use ALTER TABLE NO FORCE ROW LEVEL SECURITY.")
+                : error;
+    }
+}

@@ -1,0 +1,212 @@
+package io.capstan.sql.access;
+
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.Roles;
+import io.capstan.core.format.Feature;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.roles.RoleEditor;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.StoredRoles;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The roles as one session sees them: those of the cluster, with the changes of its open
+/// transaction. These reach the cluster, all or none, just before the transaction commits.
+public final class SessionRoles {
+    /// With more changes in one transaction, a statement fails with 54000.
+    private static final int MAX_PENDING = 100_000;
+
+    private record Pending(RoleChange change, long savepoint) {}
+
+    private final @Nullable AccessPolicy policy;
+    private final StoredRoles stored;
+    private final String login;
+    private final List<Pending> pending = new ArrayList<>();
+    private String firstName = RoleGraph.FIRST;
+    private LongSupplier lastSavepoint = () -> 0;
+    private @Nullable Database database;
+    private @Nullable Roles base;
+    private @Nullable RoleGraph graph;
+
+    public SessionRoles(Optional<AccessPolicy> policy, StoredRoles stored, String login) {
+        this.policy = policy.orElse(null);
+        this.stored = stored;
+        this.login = login;
+    }
+
+    /// Call it first. `keyspaces` are all that exist.
+    public void connect(Database connected, List<Keyspace> keyspaces) {
+        database = connected;
+        if (policy != null || login.equals(RoleGraph.FIRST)) return;
+        Optional<Role> role = stored.newest(connected, keyspaces).find(login);
+        if (role.isEmpty()) firstName = login;
+        else if (!role.get().canLogIn())
+            throw SqlErrors.of(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "role \"%s\" is not permitted to log in",
+                    login);
+    }
+
+    public Optional<AccessPolicy> policy() {
+        return Optional.ofNullable(policy);
+    }
+
+    /// The name with which the session has connected.
+    public String login() {
+        return login;
+    }
+
+    /// The name by which the session knows the first superuser.
+    public String firstName() {
+        return firstName;
+    }
+
+    public String stored(String name) {
+        return name.equals(firstName) ? RoleGraph.FIRST : name;
+    }
+
+    public String shown(String role) {
+        return role.equals(RoleGraph.FIRST) ? firstName : role;
+    }
+
+    /// At most a second old. The instance stays the same for as long as the roles do.
+    public RoleGraph graph() {
+        return over(policy != null ? policy.roles() : stored.recent(database()));
+    }
+
+    /// For a statement about roles, which may follow one on another node at once.
+    public RoleGraph newest() {
+        return over(policy != null ? policy.roles() : stored.newest(database()));
+    }
+
+    private RoleGraph over(Roles roles) {
+        if (graph == null || !roles.equals(base)) {
+            base = roles;
+            graph = new RoleGraph(pending.isEmpty() ? roles : withPending(roles), firstName);
+        }
+        return graph;
+    }
+
+    /// A change that another session has made impossible is left out here, and fails the commit.
+    private Roles withPending(Roles roles) {
+        var editor = new RoleEditor(roles);
+        pending.forEach(each -> editor.apply(each.change()));
+        return editor.result();
+    }
+
+    public boolean isSuperuser(String name) {
+        return stored(name).equals(RoleGraph.FIRST) || graph().isSuperuser(name);
+    }
+
+    /// The same without a read, for the end of a transaction.
+    public boolean wasSuperuser(String name) {
+        return stored(name).equals(RoleGraph.FIRST)
+                || (base != null && new RoleGraph(base, firstName).isSuperuser(name));
+    }
+
+    /// For SET ROLE.
+    public void requireMember(String sessionUser, String name) {
+        if (name.equals(sessionUser)) return;
+        if (!holding(
+                roles ->
+                        roles.exists(stored(name))
+                                && roles.isMember(stored(sessionUser), stored(name)),
+                name))
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"", name);
+    }
+
+    /// For SET SESSION AUTHORIZATION.
+    public void requireRightToBecome(String name) {
+        if (!name.equals(login)
+                && !holding(
+                        roles -> roles.exists(stored(name)) && roles.isSuperuser(stored(login)),
+                        name))
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied to set session authorization \"%s\"",
+                    name);
+    }
+
+    private boolean holding(Predicate<RoleGraph> rule, String name) {
+        if (rule.test(graph()) || rule.test(newest())) return true;
+        if (graph().exists(stored(name))) return false;
+        throw SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist", name);
+    }
+
+    /// Each change gets the number of the last savepoint before it, for [#rollbackTo].
+    public void numberWith(LongSupplier savepoints) {
+        lastSavepoint = savepoints;
+    }
+
+    public void add(List<RoleChange> changes) {
+        long savepoint = lastSavepoint.getAsLong();
+        if (pending.size() + changes.size() > MAX_PENDING)
+            throw SqlErrors.of(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a transaction can make at most %s changes to roles",
+                    MAX_PENDING);
+        if (policy == null || changes.stream().anyMatch(RoleChange.SetAttribute.class::isInstance))
+            database().store().require(Feature.SQL_OBJECTS, "this change of a role");
+        graph = new RoleGraph(edited(graph().roles(), changes), firstName);
+        changes.forEach(change -> pending.add(new Pending(change, savepoint)));
+    }
+
+    public boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
+    public void rollbackTo(long savepoint) {
+        while (!pending.isEmpty() && pending.getLast().savepoint() >= savepoint) {
+            pending.removeLast();
+            graph = null;
+        }
+    }
+
+    /// Returns the roles that are gone now.
+    public List<String> commit() {
+        List<RoleChange> changes = pending.stream().map(Pending::change).toList();
+        rollbackTo(Long.MIN_VALUE);
+        if (policy != null) policy.change(changes);
+        else stored.change(database(), roles -> edited(roles, changes));
+        return changes.stream()
+                .filter(RoleChange.Drop.class::isInstance)
+                .map(RoleChange::role)
+                .toList();
+    }
+
+    private static Roles edited(Roles roles, List<RoleChange> changes) {
+        var editor = new RoleEditor(roles);
+        for (RoleChange change : changes)
+            editor.apply(change)
+                    .ifPresent(refused -> {
+                        throw new SqlException(stateOf(refused.code()), refused.message());
+                    });
+        return editor.result();
+    }
+
+    /// For the refusal of a change.
+    public static SqlState stateOf(ErrorCode code) {
+        return switch (code) {
+            case PERMISSION_DENIED -> SqlState.INSUFFICIENT_PRIVILEGE;
+            case UNKNOWN_ROLE -> SqlState.UNDEFINED_OBJECT;
+            case ROLE_EXISTS -> SqlState.DUPLICATE_OBJECT;
+            case MALFORMED, VALUE_TOO_LARGE -> SqlState.INVALID_PARAMETER_VALUE;
+            default -> SqlState.CANNOT_CONNECT_NOW;
+        };
+    }
+
+    private Database database() {
+        return Objects.requireNonNull(database, "the session has not connected");
+    }
+}

@@ -1,0 +1,278 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.ExplicitViewText;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.parser.PolicyText;
+import io.capstan.sql.parser.StoredExpressions;
+import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Need;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.AclItem;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RowPolicy;
+import io.capstan.sql.schema.RowSecurity;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.PolicyDdl;
+import io.capstan.sql.syntax.RoleName;
+import io.capstan.sql.syntax.SourceExpr;
+import io.capstan.sql.syntax.SqlPrivilege;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.table.PolicyNamespace;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE POLICY, ALTER POLICY and the switches of row-level security. It also keeps the text of
+/// policies in step with the names that it uses.
+record Policies(SchemaEdit edit) {
+    void setSecurity(TableDefinition table, AlterAction.SetRowSecurity set) {
+        RowSecurity old = RowSecurity.of(edit.catalog(), table.oid());
+        boolean isEnabled = set.forces() ? old.isEnabled() : set.on();
+        boolean isForced = set.forces() ? set.on() : old.isForced();
+        TemporaryEdits.require(edit, SchemaDefinition.isTemporary(table.oid()));
+        if (isEnabled || isForced)
+            edit.put(
+                    new RowSecurity(
+                            old.oid() == 0 ? edit.newId() : old.oid(),
+                            table.oid(),
+                            isEnabled,
+                            isForced));
+        else if (old.oid() != 0) edit.remove(old.oid());
+    }
+
+    void run(PolicyDdl statement) {
+        if (statement.creates()) requireFitting(statement, statement.privilege());
+        TableDefinition table =
+                edit.requireTable(Objects.requireNonNull(statement.name().relation()));
+        edit.access().requireOwner(table);
+        TemporaryEdits.require(edit, SchemaDefinition.isTemporary(table.oid()));
+        RowPolicy policy =
+                statement.creates()
+                        ? blank(statement, table)
+                        : (RowPolicy) new ObjectLookup(edit).require(statement.name());
+        requireFitting(statement, policy.privilege());
+        if (statement.roles() != null) policy = policy.withRoles(roles(statement.roles()));
+        edit.put(
+                withExpressions(
+                        policy,
+                        statement.using() == null
+                                ? policy.using()
+                                : stored(table, statement.using()),
+                        statement.check() == null
+                                ? policy.check()
+                                : stored(table, statement.check())));
+    }
+
+    private RowPolicy blank(PolicyDdl statement, TableDefinition table) {
+        String name = statement.name().name().name();
+        if (edit.catalog().childrenOf(RowPolicy.class, table.oid()).stream()
+                .anyMatch(other -> other.name().equals(name)))
+            throw SqlErrors.of(
+                    SqlState.DUPLICATE_OBJECT,
+                    "policy \"%s\" for table \"%s\" already exists",
+                    name,
+                    table.name());
+        SqlPrivilege command = statement.privilege();
+        return new RowPolicy(
+                edit.newId(),
+                table.oid(),
+                name,
+                statement.isPermissive(),
+                command == null ? RowPolicy.ALL_COMMANDS : command.letter(),
+                List.of(AclItem.PUBLIC),
+                null,
+                null,
+                List.of());
+    }
+
+    private static void requireFitting(PolicyDdl statement, @Nullable SqlPrivilege command) {
+        if (statement.check() != null
+                && (command == SqlPrivilege.SELECT || command == SqlPrivilege.DELETE))
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR,
+                    statement.creates()
+                            ? "WITH CHECK cannot be applied to SELECT or DELETE"
+                            : "only USING expression allowed for SELECT, DELETE");
+        if (statement.using() != null && command == SqlPrivilege.INSERT)
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR, "only WITH CHECK expression allowed for INSERT");
+    }
+
+    private List<String> roles(List<RoleName> names) {
+        if (!names.contains(RoleName.PUBLIC))
+            return names.stream().map(edit.access()::resolve).toList();
+        if (names.size() > 1)
+            edit.notice(
+                    Notice.warning(
+                                    SqlState.INVALID_PARAMETER_VALUE,
+                                    "ignoring specified roles other than PUBLIC")
+                            .withHint("All roles are members of the PUBLIC role."));
+        return List.of(AclItem.PUBLIC);
+    }
+
+    private String stored(TableDefinition table, SourceExpr written) {
+        CatalogNamespace names = edit.context().names();
+        StatementBinder binder = StatementBinder.forDefinitions(names).withoutPolicies();
+        RowExpression bound = bind(binder, table, written.expr());
+        if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a policy");
+        for (Relation named : binder.namedRelations())
+            edit.catalog()
+                    .object(RelationDefinition.class, named.oid())
+                    .ifPresent(relation -> edit.access().requireUsage(relation.schemaOid()));
+        if (!PolicyText.hasSubquery(written.text())) return bound.sql();
+        String start =
+                "SELECT FROM "
+                        + qualifiedName(edit.catalog(), table).stream()
+                                .map(Identifiers::quote)
+                                .collect(Collectors.joining("."))
+                        + " WHERE ";
+        return "("
+                + ExplicitViewText.withAllSchemas(
+                                start + written.text(), names, names.withoutSearchPath())
+                        .substring(start.length())
+                + ")";
+    }
+
+    private RowExpression bind(StatementBinder binder, TableDefinition table, Expr condition) {
+        return binder.scope(table.name(), (BaseTable) edit.context().names().relation(table))
+                .condition(condition, Clause.POLICY);
+    }
+
+    private RowPolicy withExpressions(
+            RowPolicy policy, @Nullable String using, @Nullable String check) {
+        TableDefinition table = edit.table(policy.parentOid());
+        StatementBinder binder =
+                StatementBinder.forDefinitions(
+                                new PolicyNamespace(
+                                        edit.context().names().withoutSearchPath(), Need.IN_POLICY))
+                        .withoutPolicies();
+        Set<SchemaObject.Dependency> used = new LinkedHashSet<>();
+        for (String sql : Arrays.asList(using, check)) {
+            if (sql == null) continue;
+            for (int position : bind(binder, table, Parser.parseExpression(sql)).columns())
+                if (position < table.columns().size())
+                    used.add(
+                            SchemaObject.Dependency.onColumn(
+                                    table.oid(), table.columns().get(position).number()));
+        }
+        for (Relation named : binder.namedRelations()) {
+            if (edit.catalog().entry(named.oid()).isEmpty()) continue;
+            if (SchemaDefinition.isTemporary(named.oid())
+                    && !SchemaDefinition.isTemporary(table.oid()))
+                throw SqlException.unsupported("a policy that reads a temporary relation");
+            used.add(SchemaObject.Dependency.on(named.oid()));
+            for (int i = 0; i < named.columns().size(); i++)
+                if (!named.columns().get(i).hidden() && binder.readsColumn(named.oid(), i))
+                    used.add(
+                            SchemaObject.Dependency.onColumn(
+                                    named.oid(), named.columns().get(i).number()));
+        }
+        binder.usedObjects().forEach(oid -> used.add(SchemaObject.Dependency.on(oid)));
+        return policy.withExpressions(using, check, List.copyOf(used));
+    }
+
+    /// After any statement: follows the renames that it has made.
+    void followRenames() {
+        SqlCatalog before = edit.namesBefore().catalog();
+        for (RowPolicy policy : edit.catalog().objects(RowPolicy.class)) {
+            if (!policy.equals(before.entry(policy.oid()).orElse(null))) continue;
+            String using = followed(policy, policy.using());
+            String check = followed(policy, policy.check());
+            if (!Objects.equals(using, policy.using()) || !Objects.equals(check, policy.check()))
+                edit.putUnchecked(requireSameMeaning(policy, using, check));
+        }
+    }
+
+    private RowPolicy requireSameMeaning(
+            RowPolicy policy, @Nullable String using, @Nullable String check) {
+        SqlException refusal =
+                SqlException.unsupported(
+                                "this change of a name that policy \"" + policy.name() + "\" uses")
+                        .withHint("Drop the policy first, and create it again afterwards.");
+        RowPolicy changed;
+        try {
+            changed = withExpressions(policy, using, check);
+        } catch (SqlException error) {
+            throw refusal.withDetail(error.getMessage());
+        }
+        if (!changed.dependencies().equals(policy.dependencies())) throw refusal;
+        return changed;
+    }
+
+    private @Nullable String followed(RowPolicy policy, @Nullable String stored) {
+        if (stored == null) return null;
+        SqlCatalog before = edit.namesBefore().catalog();
+        String sql = stored;
+        for (int oid :
+                Stream.concat(
+                                Stream.of(policy.parentOid()),
+                                policy.dependencies().stream().map(SchemaObject.Dependency::oid))
+                        .distinct()
+                        .toList()) {
+            if (!(before.entry(oid).orElse(null) instanceof RelationDefinition old)
+                    || !(edit.catalog().entry(oid).orElse(null) instanceof RelationDefinition now))
+                continue;
+            List<String> oldName = qualifiedName(before, old);
+            if (!old.equals(now)) sql = withColumnsOf(now, old, oldName, policy, sql);
+            if (!oldName.equals(qualifiedName(edit.catalog(), now)))
+                sql = PolicyText.renameRelation(sql, oldName, qualifiedName(edit.catalog(), now));
+        }
+        return sql;
+    }
+
+    private String withColumnsOf(
+            RelationDefinition now,
+            RelationDefinition old,
+            List<String> oldName,
+            RowPolicy policy,
+            String stored) {
+        String sql = stored;
+        for (Column was : edit.namesBefore().relation(old).columns())
+            for (Column column : edit.context().names().relation(now).columns()) {
+                if (column.number() != was.number()) continue;
+                if (!column.type().equals(was.type())
+                        && policy.dependencies()
+                                .contains(
+                                        SchemaObject.Dependency.onColumn(
+                                                now.oid(), column.number())))
+                    throw new SqlException(
+                                    SqlState.FEATURE_NOT_SUPPORTED,
+                                    "cannot alter type of a column used in a policy definition")
+                            .withDetail(
+                                    new ObjectDescriptions(edit.namesBefore()).of(policy)
+                                            + " depends on column \""
+                                            + was.name()
+                                            + '"');
+                if (column.name().equals(was.name())) continue;
+                if (PolicyText.hasSubquery(sql))
+                    sql = PolicyText.renameColumn(sql, oldName, was.name(), column.name());
+                else if (now.oid() == policy.parentOid())
+                    sql = StoredExpressions.renameColumn(sql, was.name(), column.name());
+            }
+        return sql;
+    }
+
+    private static List<String> qualifiedName(SqlCatalog catalog, RelationDefinition relation) {
+        return List.of(catalog.schema(relation.schemaOid()).name(), relation.name());
+    }
+}

@@ -1,0 +1,51 @@
+package io.capstan.sql.table;
+
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.type.TypeContext;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the names in a policy, on which the search path and the temporary tables of a user have
+/// no influence. Its subqueries have the rights with which its table is used: those of the user, or
+/// of the owner of the view `viewOid`.
+public record PolicyNamespace(CatalogNamespace names, int viewOid) implements Namespace {
+    @Override
+    public Optional<Relation> relation(@Nullable String schema, String name) {
+        return names.relation(schema == null ? CatalogNamespace.SYSTEM_SCHEMA : schema, name);
+    }
+
+    @Override
+    public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
+        return names.routines(schema, name);
+    }
+
+    @Override
+    public Namespace forView(View view) {
+        return names.forView(view);
+    }
+
+    @Override
+    public boolean isBarrier(View view) {
+        return names.isBarrier(view);
+    }
+
+    @Override
+    public boolean isCurrentDatabase(String name) {
+        return names.isCurrentDatabase(name);
+    }
+
+    @Override
+    public FunctionCatalog functions() {
+        return names.functions();
+    }
+
+    @Override
+    public TypeContext typeContext() {
+        return names.typeContext();
+    }
+}
