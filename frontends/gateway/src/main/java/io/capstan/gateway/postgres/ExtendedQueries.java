@@ -8,6 +8,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.UnreadValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,10 @@ final class ExtendedQueries {
         @Nullable Object[] parameters = new Object[count];
         for (int i = 0; i < count; i++) {
             Bytes value = body.value();
+            if (types.get(i).userType() != null) {
+                parameters[i] = new UnreadValue(value, formats.isBinary(i));
+                continue;
+            }
             if (value == null) continue;
             try {
                 parameters[i] = formats.decode(i, types.get(i), value, session.typeContext());

@@ -15,6 +15,8 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.VirtualTable;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,6 +46,7 @@ final class BindingState {
     final Needs needs = new Needs();
     PolicyBinder policies;
     final Coercions coercions;
+    final TypeUses typeUses;
     final ModificationBinder modificationBinder;
 
     private final Namespace namespace;
@@ -87,7 +90,8 @@ final class BindingState {
         this.modificationBinder = modificationBinder;
         this.planner = new Planner(slots, namespace);
         this.policies = new PolicyBinder(this, namespace.planning());
-        this.coercions = new Coercions(namespace, parameters, slots);
+        this.typeUses = new TypeUses();
+        this.coercions = new Coercions(namespace, parameters, slots, typeUses);
     }
 
     void checkInterrupt() {
@@ -104,7 +108,7 @@ final class BindingState {
             slots.markUsed(reference.slot());
             needs.noteUse(reference.slot());
             references.add(reference);
-            if (value.type().relationOid() == 0) {
+            if (value.type().relationOid() == 0 || value instanceof SlotValue) {
                 namedSlots.set(reference.slot());
             }
         }
@@ -306,6 +310,12 @@ final class BindingState {
         if (!usedObjects.contains(oid)) usedObjects.add(oid);
     }
 
+    /// Notes a type that the statement's text names.
+    void noteType(TypeName written, SqlType type) {
+        noteObject(SchemaObject.Dependency.on(type).oid());
+        typeUses.noteName(written.name(), written.array() ? type.scalar() : type);
+    }
+
     List<Integer> usedObjects() {
         return List.copyOf(usedObjects);
     }
@@ -387,6 +397,7 @@ final class BindingState {
                 needs.qualified(),
                 policies.keys(),
                 routineVolatility,
+                typeUses.any(),
                 planner.estimates());
     }
 }

@@ -11,6 +11,7 @@ import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.UnreadValue;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ public final class BoundStatement {
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
     private final boolean locksRows;
+    private final boolean namesUserTypes;
     private final Map<Integer, WriteInWith> modificationsBySlot;
     private final int slotCount;
     private final @Nullable Volatility routineVolatility;
@@ -39,7 +41,9 @@ public final class BoundStatement {
             List<Integer> qualifiedOids,
             List<PolicyBinder.Key> policyKeys,
             @Nullable Volatility routineVolatility,
+            boolean namesUserTypes,
             Estimates estimates) {
+        this.namesUserTypes = namesUserTypes;
         this.routineVolatility = routineVolatility;
         this.estimates = estimates;
         this.needs = needs;
@@ -63,6 +67,10 @@ public final class BoundStatement {
     /// The relations in its FROM clauses, also those behind views.
     public List<Relation> relations() {
         return relations;
+    }
+
+    public boolean usesUserTypes() {
+        return namesUserTypes || parameterTypes.stream().anyMatch(type -> type.userType() != null);
     }
 
     /// Whether it contains FOR UPDATE or FOR SHARE.
@@ -111,7 +119,11 @@ public final class BoundStatement {
     /// Begins one run, and carries out the modifications of WITH.
     public Execution start(StatementContext context, @Nullable Object[] parameters) {
         requirePrivileges(context);
-        var execution = new Execution(context, parameters, slotCount);
+        var execution =
+                new Execution(
+                        context,
+                        UnreadValue.readAll(parameters, parameterTypes, context.functions()),
+                        slotCount);
         modificationsBySlot.forEach((slot, modification) ->
                 execution.set(slot, new HeldRows(modification.run(execution))));
         return execution;

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.DateTimeLiteral;
@@ -17,17 +18,22 @@ import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.CommonType;
+import io.capstan.sql.type.CompositeType;
+import io.capstan.sql.type.CompositeValues;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Inserts casts, and gives literals and parameters of unknown type the type that their context
 /// asks for.
-record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator slots) {
+record Coercions(
+        Namespace namespace, ParameterTypes parameters, SlotAllocator slots, TypeUses typeUses) {
     Expression implicit(Operand operand, SqlType type) {
-        return operand.type().is(type)
+        return operand.type().is(type) && Objects.equals(operand.type().domain(), type.domain())
                 ? operand.value()
                 : convert(operand, type, CastContext.IMPLICIT)
                         .orElseThrow(() -> cannotCast(operand, type));
@@ -140,14 +146,53 @@ record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator s
 
     Optional<Expression> convert(Operand operand, SqlType type, CastContext context) {
         Expression value =
-                operand.type().isUnknown() && !type.isUnknown()
-                        ? giveType(operand, type)
-                        : operand.value();
-        if (value.type().is(type) && value.type().typmod() == type.typmod()) {
+                type.isUnknown()
+                        ? operand.value()
+                        : operand.type().isUnknown()
+                                ? giveType(operand, type)
+                                : withFieldsOf(type.base(), operand, context);
+        if (value.type().is(type)
+                && value.type().typmod() == type.typmod()
+                && Objects.equals(value.type().domain(), type.domain())) {
             return Optional.of(value);
         }
         return Casts.find(value.type(), type, context)
                 .map(cast -> new Conversion(value, cast, type, context));
+    }
+
+    /// A row constructor or a whole row becomes any composite type to which its fields convert.
+    private Expression withFieldsOf(SqlType type, Operand operand, CastContext context) {
+        if (!(operand.value() instanceof Composite.NewRow row)
+                || !(type.definition() instanceof CompositeType)
+                || type.isArray()
+                || row.type().is(type)
+                || (row.type().definition() != null && context == CastContext.IMPLICIT))
+            return operand.value();
+        try {
+            CompositeValues.requireFieldCount(row.operands().size(), type);
+            List<Expression> fields = new ArrayList<>();
+            for (Expression field : row.operands())
+                fields.add(field(operand.with(field), type, fields.size(), context));
+            typeUses.noteRow(operand.position(), type);
+            return new Composite.NewRow(fields, type);
+        } catch (SqlException e) {
+            throw e.at(operand.position());
+        }
+    }
+
+    /// The constructor has made text of its literals and parameters, before their type was known.
+    private Expression field(Operand field, SqlType row, int index, CastContext context) {
+        Operand original =
+                field.value() instanceof Constant literal && literal.type().is(SqlType.TEXT)
+                        ? field.with(new Constant(literal.value(), SqlType.UNKNOWN))
+                        : field;
+        boolean isTextParameter =
+                field.value() instanceof Parameter && field.type().is(SqlType.TEXT);
+        return convert(
+                        original,
+                        row.fields().get(index).type(),
+                        isTextParameter ? CastContext.EXPLICIT : context)
+                .orElseThrow(() -> CompositeValues.cannotCastField(field.type(), row, index));
     }
 
     private Expression giveType(Operand unknown, SqlType type) {
@@ -156,9 +201,10 @@ record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator s
                 return parameters.infer(parameter.number(), type.withoutTypmod());
             }
             // Only the fields of an interval change how a literal is read.
-            SqlType literalType = type.is(SqlType.INTERVAL) ? type : type.withoutTypmod();
+            SqlType literalType =
+                    type.is(SqlType.INTERVAL) ? type.base() : type.base().withoutTypmod();
             return unknown.value() instanceof Constant literal
-                    ? parse(literal, literalType)
+                    ? parse(literal, literalType, unknown.position())
                     : unknown.value();
         } catch (SqlException e) {
             throw e.at(unknown.position());
@@ -167,14 +213,15 @@ record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator s
 
     /// A literal whose meaning depends on the session, like 'today', is checked now and read again
     /// in each execution, because the plan may be cached.
-    private Expression parse(Constant literal, SqlType type) {
+    private Expression parse(Constant literal, SqlType type, int position) {
         if (!(literal.value() instanceof String text)) {
             return new Constant(null, type);
         }
         Object value = TextFormat.parse(type, text, namespace.typeContext());
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);
-        if (cast.isImmutable()) {
+        typeUses.noteLiteral(position, value, type);
+        if (cast.isImmutable() || type.kind() == TypeKind.ENUM) {
             return constant;
         }
         var reading =

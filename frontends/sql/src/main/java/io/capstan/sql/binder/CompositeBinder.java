@@ -83,6 +83,9 @@ record CompositeBinder(ExpressionBinder binder) {
                     .at(row.position());
         }
         if (!row.type().is(SqlType.RECORD)) {
+            Optional<Expression> call =
+                    new FunctionBinder(binder).asAttribute(name, access.row(), row.type());
+            if (call.isPresent()) return call.get();
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE,
                             "column notation ."
@@ -98,9 +101,17 @@ record CompositeBinder(ExpressionBinder binder) {
                 return field.value();
             }
         }
+        Optional<Expression> call =
+                new FunctionBinder(binder).asAttribute(name, access.row(), row.type());
+        if (call.isPresent()) return call.get();
         throw new SqlException(
                         SqlState.UNDEFINED_COLUMN,
-                        "could not identify column \"" + name + "\" in record data type")
+                        row.type().userType() == null
+                                ? "could not identify column \"" + name + "\" in record data type"
+                                : "column \""
+                                        + name
+                                        + "\" not found in data type "
+                                        + row.type().displayName())
                 .at(row.position());
     }
 
@@ -165,6 +176,10 @@ record CompositeBinder(ExpressionBinder binder) {
         if (!container.type().hasElements()) {
             throw cannotSubscript(container.type()).at(container.position());
         }
+        return subscripts(container.value(), steps);
+    }
+
+    Expression subscripts(Expression array, List<Expr> steps) {
         List<Expression> lower = new ArrayList<>();
         List<Expression> upper = new ArrayList<>();
         for (Expr step : steps) {
@@ -180,8 +195,8 @@ record CompositeBinder(ExpressionBinder binder) {
                             Integer.MAX_VALUE));
         }
         return steps.stream().anyMatch(Expr.Slice.class::isInstance)
-                ? new Composite.Slice(container.value(), lower, upper)
-                : new Composite.Element(container.value(), upper);
+                ? new Composite.Slice(array, lower, upper)
+                : new Composite.Element(array, upper);
     }
 
     /// A `name` is also an array of its characters, counted from 0.
@@ -232,6 +247,14 @@ record CompositeBinder(ExpressionBinder binder) {
                 && JsonAccess.asIndex(key).isEmpty()) {
             return coercions.operator("->", document, step);
         }
+        requireJsonStep(step);
+        var path =
+                new Composite.NewArray(
+                        List.of(coercions.explicit(step, SqlType.TEXT)), SqlType.TEXT.array());
+        return coercions.operator("#>", document, step.with(path));
+    }
+
+    static void requireJsonStep(Operand step) {
         if (!Casts.isImplicit(step.type(), SqlType.TEXT)
                 && !Casts.isImplicit(step.type(), SqlType.INT4)) {
             throw SqlErrors.of(
@@ -241,10 +264,6 @@ record CompositeBinder(ExpressionBinder binder) {
                     .withHint("jsonb subscript must be coercible to either integer or text.")
                     .at(step.position());
         }
-        var path =
-                new Composite.NewArray(
-                        List.of(coercions.explicit(step, SqlType.TEXT)), SqlType.TEXT.array());
-        return coercions.operator("#>", document, step.with(path));
     }
 
     static SqlException cannotSubscript(SqlType type) {

@@ -122,7 +122,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             case Expr.Default _ ->
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR, "DEFAULT is not allowed in this context");
-            case Expr.ColumnRef reference -> column(reference).value();
+            case Expr.ColumnRef reference -> columnOrCall(reference);
             case Expr.Star star -> wholeRow(star);
             case Expr.Unary unary ->
                     coercions().prefixOperator(unary.operator(), operand(unary.operand()));
@@ -158,6 +158,20 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
         };
     }
 
+    /// `t.f` means `f(t)` if the table has no such column.
+    private Expression columnOrCall(Expr.ColumnRef reference) {
+        try {
+            return column(reference).value();
+        } catch (SqlException missing) {
+            if (missing.state() != SqlState.UNDEFINED_COLUMN || reference.qualifier().isEmpty())
+                throw missing;
+            var row = new Expr.Star(reference.qualifier(), reference.position());
+            return new FunctionBinder(this)
+                    .asAttribute(reference.name(), row, bind(row).type())
+                    .orElseThrow(() -> missing);
+        }
+    }
+
     private List<Expression> conditions(String construct, List<Expr> exprs) {
         List<Expression> conditions = new ArrayList<>();
         for (Expr expr : exprs) {
@@ -190,9 +204,11 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
 
     private Expression cast(Expr.Cast cast) {
         SqlType type = TypeResolver.resolve(cast.type(), scope.namespace());
-        state.noteObject(type.oid());
-        if (cast.operand() instanceof Expr.ArrayConstructor array && type.isArray()) {
-            return new CompositeBinder(this).array(array, type);
+
+        state.noteType(cast.type(), type);
+        if (cast.operand() instanceof Expr.ArrayConstructor array && type.base().isArray()) {
+            Expression elements = new CompositeBinder(this).array(array, type.base());
+            return coercions().explicit(new Operand(elements, array.position()), type);
         }
         return coercions().explicit(operand(cast.operand()), type);
     }

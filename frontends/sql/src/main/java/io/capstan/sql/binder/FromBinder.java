@@ -210,7 +210,9 @@ final class FromBinder {
         Scope scope = Scope.root(outer.namespace().forView(view));
         BoundFrom rows;
         try {
-            rows = state.bindView(() -> derived(view.query(), scope, alias, place));
+            rows =
+                    state.typeUses.insideView(
+                            () -> state.bindView(() -> derived(view.query(), scope, alias, place)));
         } catch (SqlException e) {
             throw e.withoutPosition();
         }

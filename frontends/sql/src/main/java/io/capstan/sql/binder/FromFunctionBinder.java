@@ -22,7 +22,10 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
     BoundFrom bind() {
         BindingState state = binder.state();
         BindingState.Mark mark = state.mark();
-        List<Operand> results = binder.operands(calls());
+        List<Operand> results =
+                function.definitions().isEmpty()
+                        ? binder.operands(calls())
+                        : List.of(withListedColumns());
         List<ProjectSet.SetCall> sets = binder.calls().setCalls();
         sets.forEach(call -> refuseNestedSets(call.arguments()));
         results.forEach(result -> refuseNestedSets(result.value().operands()));
@@ -56,6 +59,18 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
                         : state.planner.rowsOf(sets.getFirst()).orElse(BoundFrom.GUESSED_ROWS),
                 columns,
                 state.dependencies(mark));
+    }
+
+    private Operand withListedColumns() {
+        ColumnDefinitionList columns = ColumnDefinitionList.of(binder, function);
+        if (!(function.call() instanceof Expr.FunctionCall call))
+            throw columns.misplaced("only allowed for functions returning \"record\"");
+        try {
+            return new Operand(
+                    new FunctionBinder(binder).bind(call, columns::applyTo), call.position());
+        } catch (SqlException e) {
+            throw e.at(call.position());
+        }
     }
 
     /// `unnest(a, b)` stands for one call for each array.

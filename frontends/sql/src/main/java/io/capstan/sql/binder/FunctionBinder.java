@@ -18,14 +18,17 @@ import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Binds function calls, and checks that each kind of function stands where it may.
@@ -67,6 +70,37 @@ record FunctionBinder(ExpressionBinder binder) {
     }
 
     Expression bind(Expr.FunctionCall call) {
+        return bind(call, UnaryOperator.identity());
+    }
+
+    /// `(x).f` may mean `f(x)`.
+    Optional<Expression> asAttribute(String name, Expr argument, SqlType type) {
+        var call =
+                Expr.FunctionCall.of(
+                        QualifiedName.of(name, argument.position()), List.of(argument));
+        boolean exists =
+                functions().find(name, List.of(type)).isPresent()
+                        || !new RoutineBinder(binder, call).candidates().isEmpty();
+        return exists ? Optional.of(bind(call)) : Optional.empty();
+    }
+
+    private Optional<Expression> asFieldOrCast(String name, List<Operand> operands) {
+        return asField(name, operands).or(() -> asCast(name, operands));
+    }
+
+    /// `f(row)` may mean `(row).f`.
+    private Optional<Expression> asField(String name, List<Operand> operands) {
+        if (operands.size() != 1
+                || !operands.getFirst().type().is(SqlType.RECORD)
+                || functions().find(name, Operand.types(operands)).isPresent())
+            return Optional.empty();
+        return CompositeBinder.fieldsOf(operands.getFirst()).stream()
+                .filter(field -> field.name().equals(name))
+                .findFirst()
+                .map(NamedValue::value);
+    }
+
+    Expression bind(Expr.FunctionCall call, UnaryOperator<ResolvedCall> resultColumns) {
         if (OrderedSetBinder.handles(call)) return new OrderedSetBinder(binder, call).bind();
         BindingState.Mark mark = binder.state().mark();
         var routines = new RoutineBinder(binder, call);
@@ -84,7 +118,7 @@ record FunctionBinder(ExpressionBinder binder) {
                         ? call.name().name()
                         : call.name().toString();
         Optional<Expression> cast =
-                candidates.isEmpty() ? asCast(name, operands) : Optional.empty();
+                candidates.isEmpty() ? asFieldOrCast(name, operands) : Optional.empty();
         if (cast.isPresent()) {
             checkSyntax(call, FunctionKind.SCALAR);
             return cast.get();
@@ -95,9 +129,10 @@ record FunctionBinder(ExpressionBinder binder) {
                         : routines.bind(candidates, functions().overloads(name), operands, false);
         if (routine != null) operands = routine.operands();
         ResolvedCall function =
-                routine != null
-                        ? routine.function()
-                        : functions().function(name, Operand.types(operands));
+                resultColumns.apply(
+                        routine != null
+                                ? routine.function()
+                                : functions().function(name, Operand.types(operands)));
         checkSyntax(call, function.kind());
         List<Expression> arguments = binder.coercions().arguments(function, operands);
         FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;
@@ -121,6 +156,11 @@ record FunctionBinder(ExpressionBinder binder) {
             return Optional.empty();
         }
         return TypeNames.find(name)
+                .or(() ->
+                        binder.scope()
+                                .namespace()
+                                .type(null, name)
+                                .filter(type -> !type.is(SqlType.RECORD)))
                 .flatMap(type ->
                         binder.coercions()
                                 .convert(operands.getFirst(), type, CastContext.EXPLICIT));

@@ -6,6 +6,7 @@ import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.Subplan;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
@@ -13,6 +14,7 @@ import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +23,10 @@ import java.util.stream.IntStream;
 /// Binds the rows of INSERT. Each value is converted straight to the type of its column, so the
 /// rows of VALUES need no common type, and may contain DEFAULT.
 ///
-/// @param targetPositions where the statement names the columns; empty if it does not
+/// @param written the statement's list of columns, in which several entries may be parts of one
+///   target; empty if it has none
 record InsertSourceBinder(
-        BindingState state, Scope scope, List<Column> targets, List<Integer> targetPositions) {
+        BindingState state, Scope scope, List<Column> targets, List<Name> written) {
     QueryPlan bind(Query query) {
         state.descend(1);
         Subplan rows =
@@ -60,7 +63,7 @@ record InsertSourceBinder(
         }
         List<SlotValue> columns =
                 state.newColumns(
-                        ValuesBinder.TABLE_NAME, targets.subList(0, rows.getFirst().size()));
+                        ValuesBinder.TABLE_NAME, targets.subList(0, converted.getFirst().size()));
         return new Subplan(
                 new SourceOperator.OfValues(converted, SlotList.of(columns)), List.copyOf(columns));
     }
@@ -74,19 +77,33 @@ record InsertSourceBinder(
         return new Subplan(rows, values);
     }
 
+    private Expression fromParts(Column target, List<Operand> row) {
+        var binder = new ExpressionBinder(state, scope, Clause.VALUES);
+        Expression value = new Constant(null, target.type().base());
+        for (int i = 0; i < written.size(); i++) {
+            if (!written.get(i).value().equals(target.name())) continue;
+            if (written.get(i).path().isEmpty()) return state.coercions.assign(row.get(i), target);
+            value = new PartAssignmentBinder(binder, written.get(i), row.get(i)).bind(value);
+        }
+        return PartAssignmentBinder.checked(state.coercions, value, target.type());
+    }
+
     private List<Expression> assign(List<Operand> row) {
-        if (row.size() > targets.size()) {
+        int expected = Math.max(targets.size(), written.size());
+        if (row.size() > expected) {
             throw new SqlException(
                             SqlState.SYNTAX_ERROR,
                             "INSERT has more expressions than target columns")
-                    .at(row.get(targets.size()).position());
+                    .at(row.get(expected).position());
         }
-        if (row.size() < targetPositions.size()) {
+        if (row.size() < written.size()) {
             throw new SqlException(
                             SqlState.SYNTAX_ERROR,
                             "INSERT has more target columns than expressions")
-                    .at(targetPositions.get(row.size()));
+                    .at(written.get(row.size()).position());
         }
+        if (written.stream().anyMatch(name -> !name.path().isEmpty()))
+            return targets.stream().map(target -> fromParts(target, row)).toList();
         return IntStream.range(0, row.size())
                 .mapToObj(i -> state.coercions.assign(row.get(i), targets.get(i)))
                 .toList();

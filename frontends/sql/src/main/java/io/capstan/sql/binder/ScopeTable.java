@@ -9,8 +9,10 @@ import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,15 +123,22 @@ record ScopeTable(
         return Optional.of(new NamedValue(reference.name(), oid, reference.position()));
     }
 
+    private SqlType rowType() {
+        List<SqlType.Field> fields =
+                rowFields.stream()
+                        .map(field -> new SqlType.Field(field.name(), field.type()))
+                        .toList();
+        if (relation == null) return SqlType.record(fields);
+        return UserTypes.rowOf(relation).definition() instanceof CompositeType named
+                        && named.numbers().size() == fields.size()
+                ? SqlType.composite(named, relation.oid(), fields)
+                : SqlType.rowOf(relation.oid(), fields);
+    }
+
     Expression wholeRowAt(int position) {
         List<Expression> values =
                 rowFields.stream().map(field -> field.at(position).value()).toList();
-        SqlType type =
-                SqlType.rowOf(
-                        relation == null ? 0 : relation.oid(),
-                        rowFields.stream()
-                                .map(field -> new SqlType.Field(field.name(), field.type()))
-                                .toList());
+        SqlType type = rowType();
         var row = new Composite.NewRow(values, type);
         return switch (wholeRow) {
             case RECORD -> row;

@@ -17,6 +17,7 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
@@ -128,10 +129,9 @@ public final class StatementBinder {
     }
 
     /// The rows of INSERT, converted for `targets`, with [RowMarkers#DEFAULT] for DEFAULT. Without
-    /// a column list, `targetPositions` is empty, and the rows may be shorter than `targets`.
-    public QueryPlan insertSource(
-            Query query, List<Column> targets, List<Integer> targetPositions) {
-        return new InsertSourceBinder(state, scope, targets, targetPositions).bind(query);
+    /// a column list, `written` is empty, and the rows may be shorter than `targets`.
+    public QueryPlan insertSource(Query query, List<Column> targets, List<Name> written) {
+        return new InsertSourceBinder(state, scope, targets, written).bind(query);
     }
 
     /// The rows that UPDATE or DELETE changes.
@@ -204,6 +204,10 @@ public final class StatementBinder {
     /// The oids of the types, routines and collations that the parts so far use.
     public List<Integer> usedObjects() {
         return state.usedObjects();
+    }
+
+    public TypeUses typeUses() {
+        return state.typeUses;
     }
 
     /// Whether the parts so far read the column at this position of a stored table.

@@ -1,6 +1,8 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TypeName;
@@ -10,6 +12,8 @@ import io.capstan.sql.type.time.IntervalFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the type that a statement names.
 public final class TypeResolver {
@@ -37,15 +41,30 @@ public final class TypeResolver {
         }
     }
 
-    /// Also recognizes the name of a table or view, which is the type of its rows.
+    /// Also finds the user's types, and the name of a table or view as the type of its rows.
     public static SqlType resolve(TypeName type, Namespace names) {
+        return find(type, names).orElseGet(() -> resolve(type));
+    }
+
+    /// The type of a column, an attribute or a domain.
+    public static SqlType resolve(
+            TypeName type, @Nullable QualifiedName collation, Namespace names) {
+        if (collation != null) checkCollation(collation);
+        return resolve(type, names);
+    }
+
+    private static Optional<SqlType> find(TypeName type, Namespace names) {
         QualifiedName name = type.name();
-        if (TypeNames.find(name.name()).isEmpty()
-                && names.relation(name.schema(), name.name()).isPresent()) {
-            throw SqlException.unsupported("naming the row type of \"" + name + "\"")
+        boolean mayBeBuiltIn = name.schema() == null || name.schema().equals("pg_catalog");
+        if (mayBeBuiltIn && TypeNames.find(name.name()).isPresent()) return Optional.empty();
+        Optional<SqlType> found = names.type(name.schema(), name.name());
+        if (found.isPresent() && !type.modifiers().isEmpty())
+            throw SqlErrors.of(
+                            SqlState.SYNTAX_ERROR,
+                            "type modifier is not allowed for type \"%s\"",
+                            name)
                     .at(type.position());
-        }
-        return resolve(type);
+        return found.map(named -> type.array() ? named.array() : named);
     }
 
     private static List<Integer> modifiers(TypeName type) {

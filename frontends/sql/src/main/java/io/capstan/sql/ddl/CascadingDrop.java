@@ -155,6 +155,7 @@ final class CascadingDrop {
             }
             removeViews(new Views(edit).reading(relation.oid()), describe(relation));
             objects.removeDependents(relation.oid(), 0, describe(relation));
+            objects.removeColumnsOfRowType(relation);
         }
     }
 

@@ -22,7 +22,8 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
     /// Gives the existing rows their value of a new column. If it is the same for all, it is stored
     /// once in the catalog; otherwise the table is rewritten.
     void fillWithDefault() {
-        if (column.defaultValue() instanceof ColumnDefault.None) return;
+        if (column.defaultValue() instanceof ColumnDefault.None && !column.type().isDomain())
+            return;
         if (column.defaultValue() instanceof ColumnDefault.Value value
                 && value.sequenceOid() == 0) {
             var expressions = new TableExpressions(edit, table);

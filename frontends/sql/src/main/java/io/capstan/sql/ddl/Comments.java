@@ -42,6 +42,7 @@ record Comments(SchemaEdit edit) {
     }
 
     void set(Ddl.CommentOnColumn comment) {
+        if (new Composites(edit).comment(comment)) return;
         RelationDefinition relation = edit.relation(comment.table(), false).orElseThrow();
         Column column =
                 edit.context().names().relation(relation).columns().stream()

@@ -76,6 +76,8 @@ public final class DdlStatements {
             case Ddl.CommentOnConstraint comment -> new Comments(edit).set(comment);
             case Ddl.CommentOnColumn comment -> new Comments(edit).set(comment);
         }
+        TypeRules.checkSizes(edit.catalog());
+        new TypeMentions(edit, edit.namesBefore()).update();
         new StorageUpdate(edit).run();
         new Comments(edit).removeOrphans();
         new DefaultGrants(edit).adoptNewObjects();

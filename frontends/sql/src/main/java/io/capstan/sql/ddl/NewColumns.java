@@ -8,6 +8,7 @@ import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.ColumnDefinition;
@@ -26,7 +27,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         TableDefinition table = edit.table(tableOid);
         for (ColumnDefinition written : columns) {
             SqlType type = typeOf(written);
-            if (written.collation() != null) TypeResolver.checkCollation(written.collation());
+
             table =
                     table.with(
                             column(
@@ -44,26 +45,35 @@ record NewColumns(SchemaEdit edit, int tableOid) {
 
     SqlType typeOf(ColumnDefinition written) {
         return serialType(written.type())
-                .orElseGet(() -> TypeResolver.resolve(written.type(), edit.context().names()));
+                .orElseGet(() ->
+                        TypeResolver.resolve(
+                                written.type(), written.collation(), edit.context().names()));
     }
 
     /// The columns of a table or view that has the result of a query.
     static List<TableColumn> ofQuery(QueryPlan query, List<String> names) {
-        List<TableColumn> columns = ofView(query, names);
-        for (TableColumn column : columns) {
-            if (!column.type().isStorable())
-                throw SqlException.unsupported("a table's column that holds whole rows");
-        }
+        List<TableColumn> columns = ofView(query, names, true);
+        columns.forEach(column -> requireStorable(column.name(), column.type()));
         return columns;
     }
 
-    /// A view can also have whole rows as columns. The catalog has them as `record`.
-    static List<TableColumn> ofView(QueryPlan query, List<String> names) {
+    /// The catalog has the whole row of a system table as `record`, and without `hasRowTypes` that
+    /// of any relation.
+    static List<TableColumn> ofView(QueryPlan query, List<String> names, boolean hasRowTypes) {
         List<TableColumn> columns = new ArrayList<>();
         for (OutputColumn output : query.columns()) {
             int index = columns.size();
             String name = index < names.size() ? names.get(index) : output.name();
-            columns.add(column(columns, index + 1, name, output.type()));
+            SqlType type = output.type();
+            TableColumn column = column(columns, index + 1, name, type);
+            boolean isRecord =
+                    type.relationOid() != 0
+                            && (!hasRowTypes || type.relationOid() < SqlCatalog.FIRST_USER_OID);
+            columns.add(
+                    isRecord
+                            ? column.withType(
+                                    type.isArray() ? SqlType.RECORD.array() : SqlType.RECORD)
+                            : column);
         }
         return columns;
     }
@@ -75,9 +85,8 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         if (earlier.stream().anyMatch(column -> column.name().equals(name)))
             throw SqlErrors.of(
                     SqlState.DUPLICATE_COLUMN, "column \"%s\" specified more than once", name);
-        if (type.relationOid() != 0)
-            return TableColumn.of(number, name, SqlType.byOid(type.oid()).orElseThrow());
-        requireStorable(name, type);
+
+        if (type.relationOid() == 0) requireStorable(name, type);
         return TableColumn.of(number, name, type);
     }
 
@@ -146,7 +155,7 @@ record NewColumns(SchemaEdit edit, int tableOid) {
     }
 
     static void requireIdentityType(SqlType type) {
-        if (!type.isInteger())
+        if (!type.isInteger() || type.isDomain())
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,
                     "identity column type must be smallint, integer, or bigint");

@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -58,6 +59,25 @@ final class ObjectDependents {
                     edit.catalog()
                             .object(SchemaObject.class, candidate.oid())
                             .ifPresent(dependent -> cascadeTo(dependent, dependency, cause));
+            }
+        }
+    }
+
+    void removeColumnsOfRowType(RelationDefinition removed) {
+        for (TableDefinition table : edit.catalog().tables()) {
+            for (TableColumn column : table.columns()) {
+                if (SchemaObject.Dependency.on(column.type()).oid() == removed.oid()
+                        && isPresent(table.oid()))
+                    removePart(
+                            new ObjectUse(
+                                    table.oid(),
+                                    ObjectUse.Part.COLUMN,
+                                    column.number(),
+                                    removed.oid(),
+                                    0),
+                            "type "
+                                    + descriptions.name(removed.schemaOid(), removed.name())
+                                    + (column.type().isArray() ? "[]" : ""));
             }
         }
     }

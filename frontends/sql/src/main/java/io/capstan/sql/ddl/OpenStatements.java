@@ -8,6 +8,7 @@ import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.TuningDdl;
 import io.capstan.sql.syntax.PolicyDdl;
+import io.capstan.sql.syntax.TypeDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
 final class OpenStatements {
@@ -16,6 +17,7 @@ final class OpenStatements {
     static void run(Ddl.Open statement, SchemaEdit edit) {
         switch (statement) {
             // Types and collations
+            case TypeDdl type -> new TypeStatements(edit).run(type);
 
             // Routines
             case RoutineDdl routine -> new Routines(edit).run(routine);

@@ -99,6 +99,7 @@ final class SchemaEdit {
 
     void put(CatalogEntry changed) {
         CatalogEntry entry = MaterializedViews.entryFor(changed, catalog());
+        TypeRules.admit(this, entry);
         if (TemporaryEdits.admit(this, entry)) rules.requireForTemporary(entry);
         else rules.requireForEdit(entry);
         context.transaction().editCatalog(catalog().with(entry));

@@ -66,6 +66,7 @@ final class StorageUpdate {
         boolean moved = !old.storage().keyspace().equals(table.storage().keyspace());
         if (!sameKey
                 || moved
+                || TypeRules.changesKeys(old, table)
                 || (recomputation != null && recomputation.tableOid() == table.oid())) {
             rewrite(old, edit.withNewStorage(table));
             return;
@@ -126,7 +127,12 @@ final class StorageUpdate {
                     if (oldRow == null) return null;
                     @Nullable Object[] row = rules.newRow();
                     for (int i = 0; i < oldPositions.length; i++) {
-                        if (oldPositions[i] >= 0) row[i] = oldRow[oldPositions[i]];
+                        if (oldPositions[i] >= 0)
+                            row[i] =
+                                    TypeRules.withCurrentFields(
+                                            oldRow[oldPositions[i]],
+                                            old.columns().get(oldPositions[i]).type(),
+                                            table.columns().get(i).type());
                     }
                     if (recomputation != null)
                         row[table.position(recomputation.column())] =

@@ -125,7 +125,9 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.SetNotNull set -> column(set.column()).setNotNull(set.notNull());
             case AlterAction.SetType set ->
                     new TypeChange(edit, table, SchemaEdit.requireColumn(table, set.column()))
-                            .run(TypeResolver.resolve(set.type()), set.using());
+                            .run(
+                                    TypeResolver.resolve(set.type(), edit.context().names()),
+                                    set.using());
             case AlterAction.AddIdentity add -> column(add.column()).addIdentity(add.identity());
             case AlterAction.SetIdentityOptions set -> column(set.column()).setIdentityOptions(set);
             case AlterAction.DropExpression drop ->

@@ -69,7 +69,8 @@ final class TableExpressions {
 
     ColumnDefault defaultValue(Expr value, TableColumn column) {
         RowExpression bound = assignment(value, column, Clause.COLUMN_DEFAULT);
-        if (value instanceof Expr.NullLiteral) return ColumnDefault.NONE;
+        if (value instanceof Expr.NullLiteral && !column.type().isDomain())
+            return ColumnDefault.NONE;
         return calledSequence(value)
                 .map(sequence -> nextValueOf(sequence, edit.catalog()))
                 .orElseGet(() ->

@@ -91,8 +91,8 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
     }
 
     private boolean keepsValues(SqlType type) {
-        SqlType old = column.type();
-        if (!ForeignKeys.areStoredAlike(old, type)) return false;
+        SqlType old = column.type().base();
+        if (type.domain() != null || !ForeignKeys.areStoredAlike(old, type)) return false;
         if (type.isInteger()) return type.length() >= old.length();
         return type.typmod() < 0
                 || type.equals(old)

@@ -21,6 +21,7 @@ import io.capstan.sql.table.CatalogNamespace;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// CREATE VIEW, and the search for the views that a change would break.
 record Views(SchemaEdit edit) {
@@ -29,7 +30,10 @@ record Views(SchemaEdit edit) {
                 StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
         QueryPlan query = binder.query(create.query());
         if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a view");
-        List<ViewDefinition.Dependency> dependencies = dependencies(binder.namedRelations());
+        List<ViewDefinition.Dependency> dependencies =
+                dependencies(
+                        Stream.concat(binder.namedRelations().stream(), ofRowTypes(binder))
+                                .toList());
         if (create.columns().size() > query.columns().size())
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "CREATE VIEW specifies more column names than columns");
@@ -42,8 +46,10 @@ record Views(SchemaEdit edit) {
                         old == null ? edit.newId() : old.oid(),
                         schemaOid,
                         name,
-                        NewColumns.ofView(query, create.columns()),
-                        create.queryText(),
+                        NewColumns.ofView(query, create.columns(), edit.allowsNewFormats()),
+                        binder.typeUses().names().isEmpty()
+                                ? create.queryText()
+                                : TypeMentions.qualified(edit, create.queryText()),
                         dependencies);
         if (old == null) edit.claimName(schemaOid, name, false);
         else if (old instanceof ViewDefinition replaced) {
@@ -53,6 +59,17 @@ record Views(SchemaEdit edit) {
         } else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
         new ViewOptionChanges(edit, view).replace(create.options());
+    }
+
+    /// The relations whose row types the query names.
+    private Stream<Relation> ofRowTypes(StatementBinder binder) {
+        return binder.typeUses().names().stream()
+                .flatMap(named ->
+                        edit
+                                .catalog()
+                                .object(RelationDefinition.class, named.type().relationOid())
+                                .stream())
+                .map(edit.context().names()::relation);
     }
 
     /// Of relations with the same name, the one in the search path comes first: an unqualified name
@@ -99,7 +116,10 @@ record Views(SchemaEdit edit) {
                         "cannot change name of view column \"%s\" to \"%s\"",
                         was.name(),
                         now.name());
-            if (!was.type().equals(now.type()))
+            if (!was.type().equals(now.type())
+                    && !(was.type().userType() == null
+                            && now.type().relationOid() != 0
+                            && now.type().is(was.type())))
                 throw SqlErrors.of(
                         SqlState.INVALID_TABLE_DEFINITION,
                         "cannot change data type of view column \"%s\" from %s to %s",
@@ -117,9 +137,18 @@ record Views(SchemaEdit edit) {
 
     List<ViewDefinition> using(TableDefinition table, TableColumn column) {
         return reading(table.oid()).stream()
-                .filter(view ->
-                        bind(view).readsColumn(table.oid(), table.position(column.number())))
+                .filter(view -> readsColumn(view, table, column))
                 .toList();
+    }
+
+    /// A view that names a type which the statement has dropped no longer binds, and goes anyway.
+    private boolean readsColumn(ViewDefinition view, TableDefinition table, TableColumn column) {
+        try {
+            return bind(view).readsColumn(table.oid(), table.position(column.number()));
+        } catch (SqlException error) {
+            if (error.state() == SqlState.UNDEFINED_OBJECT) return false;
+            throw error;
+        }
     }
 
     private StatementBinder bind(ViewDefinition definition) {

@@ -144,7 +144,8 @@ final class Destination {
         if (relation.views().isEmpty()) return column;
         int position =
                 basePosition(TargetColumns.positions(relation.named(), List.of(column)).getFirst());
-        return new Name(relation.base().columns().get(position).name(), column.position());
+        return new Name(
+                relation.base().columns().get(position).name(), column.position(), column.path());
     }
 
     /// The table's column at this position of a row; empty for a view.

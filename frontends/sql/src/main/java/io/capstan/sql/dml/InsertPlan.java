@@ -39,16 +39,11 @@ final class InsertPlan implements DmlPlan {
             boolean alone) {
         this.destination = destination;
         Relation named = destination.relation().named();
-        List<Integer> positions = TargetColumns.positions(named, insert.columns());
+        List<Name> columns = TargetColumns.wholeColumns(insert.columns());
+        List<Integer> positions = TargetColumns.positions(named, columns);
         List<Column> targets = positions.stream().map(named.columns()::get).toList();
         Query query = insert.source();
-        this.source =
-                query == null
-                        ? null
-                        : binder.insertSource(
-                                query,
-                                targets,
-                                insert.columns().stream().map(Name::position).toList());
+        this.source = query == null ? null : binder.insertSource(query, targets, insert.columns());
         RowScope scope = binder.emptyScope().and(alias, destination.relation());
         this.onConflict =
                 insert.onConflict() == null
@@ -61,7 +56,14 @@ final class InsertPlan implements DmlPlan {
                         destination,
                         positions.subList(0, source == null ? 0 : source.columns().size()),
                         insert.overriding(),
-                        index -> query != null && isDefaultInEveryRow(query, index));
+                        index ->
+                                query != null
+                                        && isDefaultInEveryRow(
+                                                query,
+                                                columns.isEmpty()
+                                                        ? index
+                                                        : insert.columns()
+                                                                .indexOf(columns.get(index))));
     }
 
     int valueCount() {

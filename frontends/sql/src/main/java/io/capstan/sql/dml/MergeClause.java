@@ -54,6 +54,8 @@ final class MergeClause {
     private InsertColumns bindValues(Dml.MergeAction.Insert insert, RowScope scope) {
         Relation table = destination.relation().base();
         List<Integer> positions = TargetColumns.positions(table, insert.columns());
+        if (insert.columns().stream().anyMatch(name -> !name.path().isEmpty()))
+            throw SqlException.unsupported("a part of a column in the INSERT of MERGE");
         List<Expr> row = insert.values();
         if (row.size() > positions.size())
             throw new SqlException(

@@ -27,7 +27,8 @@ final class SetClause {
         this.assignments = scope.assignments(base, clauses);
         for (Dml.Assignment clause : clauses) {
             if (clause.value() instanceof Expr.Default) continue;
-            for (int position : TargetColumns.positions(base, clause.columns())) {
+            for (int position :
+                    TargetColumns.positions(base, TargetColumns.wholeColumns(clause.columns()))) {
                 TableColumn column = destination.column(position).orElse(null);
                 if (column != null && TargetColumns.isGeneratedAlways(column))
                     throw TargetColumns.generatedAlways(
@@ -38,9 +39,7 @@ final class SetClause {
 
     private static Dml.Assignment inBase(Dml.Assignment clause, Destination destination) {
         return new Dml.Assignment(
-                clause.columns().stream().map(destination::baseName).toList(),
-                clause.subscripts(),
-                clause.value());
+                clause.columns().stream().map(destination::baseName).toList(), clause.value());
     }
 
     /// The positions of the assigned columns.

@@ -18,6 +18,8 @@ import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// Resolves the table and the columns that a statement writes.
@@ -55,6 +57,14 @@ final class TargetColumns {
     private static SqlException notFound(QualifiedName name, CatalogNamespace names) {
         if (names.findIndex(name).isEmpty()) return CatalogNamespace.undefinedRelation(name);
         return SqlErrors.of(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an index", name.name());
+    }
+
+    /// The names without those that only address another part of an earlier column.
+    static List<Name> wholeColumns(List<Name> names) {
+        Set<String> inParts = new TreeSet<>();
+        return names.stream()
+                .filter(name -> name.path().isEmpty() || inParts.add(name.value()))
+                .toList();
     }
 
     /// The positions of the named columns, or of all columns if none is named.

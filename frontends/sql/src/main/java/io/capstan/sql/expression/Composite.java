@@ -77,7 +77,13 @@ public sealed interface Composite extends Expression {
 
         @Override
         public String sql() {
-            return "ROW(" + Expressions.sql(operands, ", ") + ")";
+            boolean isWholeRow =
+                    type.relationOid() != 0
+                            && operands.stream().allMatch(SlotValue.class::isInstance);
+            return "ROW("
+                    + Expressions.sql(operands, ", ")
+                    + ")"
+                    + (type.definition() == null || isWholeRow ? "" : "::" + type.format());
         }
     }
 

@@ -32,7 +32,9 @@ public record Constant(@Nullable Object value, SqlType type) implements Expressi
         }
         String text = TextFormat.format(type, value, TypeContext.UTC);
         boolean plainNumber =
-                type.is(SqlType.INT4) || (type.is(SqlType.NUMERIC) && text.contains("."));
+                !type.isDomain()
+                        && (type.is(SqlType.INT4)
+                                || (type.is(SqlType.NUMERIC) && text.contains(".")));
         return plainNumber && !text.startsWith("-")
                 ? text
                 : "'" + text.replace("'", "''") + "'" + cast;

@@ -41,7 +41,9 @@ public record Conversion(Expression operand, Cast cast, SqlType type, CastContex
     /// A cast to `character` would mean `character(1)`.
     static String sql(SqlType type) {
         boolean unlimitedCharacter =
-                type.kind() == TypeKind.BPCHAR && type.typmod() == SqlType.NO_TYPMOD;
+                type.kind() == TypeKind.BPCHAR
+                        && type.domain() == null
+                        && type.typmod() == SqlType.NO_TYPMOD;
         return unlimitedCharacter ? "bpchar" + (type.isArray() ? "[]" : "") : type.format();
     }
 }

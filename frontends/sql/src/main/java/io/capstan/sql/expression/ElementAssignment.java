@@ -17,6 +17,13 @@ public record ElementAssignment(Expression array, List<Expression> subscripts, E
 
     @Override
     public Object evaluate(Execution execution) {
+        long[] at = evaluate(subscripts, execution);
+        ArrayValue old =
+                array.evaluate(execution) instanceof ArrayValue found ? found : ArrayValue.EMPTY;
+        return old.with(at, value.evaluate(execution));
+    }
+
+    static long[] evaluate(List<Expression> subscripts, Execution execution) {
         long[] at = new long[subscripts.size()];
         for (int i = 0; i < at.length; i++) {
             if (!(subscripts.get(i).evaluate(execution) instanceof Long subscript)) {
@@ -26,9 +33,7 @@ public record ElementAssignment(Expression array, List<Expression> subscripts, E
             }
             at[i] = subscript;
         }
-        ArrayValue old =
-                array.evaluate(execution) instanceof ArrayValue found ? found : ArrayValue.EMPTY;
-        return old.with(at, value.evaluate(execution));
+        return at;
     }
 
     @Override

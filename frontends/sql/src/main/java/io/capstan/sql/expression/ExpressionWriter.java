@@ -76,7 +76,8 @@ public final class ExpressionWriter {
             case ArrayComparison comparison -> isBuiltIn(comparison.operator());
             case LogicalExpression.IsDistinct(Call equality) -> isBuiltIn(equality.function());
             case Conditional.NullIf(Call equality) -> isBuiltIn(equality.function());
-            case SlotValue _, Conversion _, LogicalExpression _, Conditional _, Let _ -> true;
+            case Conversion conversion -> !conversion.cast().checksDomain();
+            case SlotValue _, LogicalExpression _, Conditional _, Let _ -> true;
             default -> false;
         };
     }

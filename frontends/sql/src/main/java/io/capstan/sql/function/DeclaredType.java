@@ -17,6 +17,7 @@ public sealed interface DeclaredType {
         ANY,
         ANYELEMENT,
         ANYNONARRAY,
+        ANYENUM,
         ANYARRAY,
         ANYRANGE,
         ANYMULTIRANGE,
@@ -32,6 +33,7 @@ public sealed interface DeclaredType {
                 case ANY -> 2276;
                 case ANYELEMENT -> 2283;
                 case ANYNONARRAY -> 2776;
+                case ANYENUM -> 3500;
                 case ANYARRAY -> 2277;
                 case ANYRANGE -> 3831;
                 case ANYMULTIRANGE -> 4537;

@@ -49,6 +49,10 @@ final class TypeBinding {
             if (!arguments.get(i).isUnknown() && !bind(signature.parameter(i), arguments.get(i)))
                 return false;
         }
+        if (identical.isEmpty()
+                && signature.parameters().stream()
+                        .anyMatch(part -> part.type() == DeclaredType.Polymorphic.ANYENUM))
+            return false;
         return compatible.isEmpty() || CommonType.find(compatible).isPresent();
     }
 
@@ -65,12 +69,15 @@ final class TypeBinding {
 
     private boolean bindPolymorphic(DeclaredType.Polymorphic parameter, SqlType argument) {
         if (parameter == DeclaredType.Polymorphic.ANY) return true;
+        if (parameter == DeclaredType.Polymorphic.ANYENUM && !argument.isEnum()) return false;
         if (argument.hasElements()
                 ? parameter == DeclaredType.Polymorphic.ANYNONARRAY
                 : parameter.isArray()) return false;
         SqlType element = parameter.isArray() ? argument.element() : argument;
         (parameter.allowsCasts() ? compatible : identical).add(element);
-        return parameter.allowsCasts() || element.is(identical.getFirst());
+        return parameter.allowsCasts()
+                || element.is(identical.getFirst())
+                || identical.getFirst().is(element);
     }
 
     private boolean bindRange(SqlType argument) {

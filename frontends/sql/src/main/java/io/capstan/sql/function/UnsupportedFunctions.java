@@ -11,8 +11,8 @@ final class UnsupportedFunctions {
                     String.join(
                             "|",
                             "\\w*to_ts(vector|query)|ts_\\w+|setweight",
-                            "jsonb?_(populate|to)_record(set)?|jsonb?_object|jsonb_set_lax",
-                            "enum_\\w+|xml\\w+|xpath\\w*",
+                            "jsonb?_object|jsonb_set_lax",
+                            "xml\\w+|xpath\\w*",
                             "lo_\\w+",
                             "json_strip_nulls|regexp_instr|to_number",
                             "timeofday|setseed|normalize|is_normalized|unistr|to_ascii|convert",

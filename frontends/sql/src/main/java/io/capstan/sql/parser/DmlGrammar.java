@@ -146,9 +146,7 @@ final class DmlGrammar {
     }
 
     private static List<Dml.Assignment> assignment(Tokens in) {
-        if (in.current().isName() && in.following().syntax().equals("[")) {
-            return List.of(elementAssignment(in));
-        }
+
         boolean several = in.at("(");
         List<Name> columns =
                 several
@@ -173,29 +171,10 @@ final class DmlGrammar {
                 .toList();
     }
 
-    private static Dml.Assignment elementAssignment(Tokens in) {
-        Token column = in.next();
-        List<Expr> subscripts = new ArrayList<>();
-        while (in.accept("[")) {
-            in.refuse(":", "assignment to a slice");
-            in.add(subscripts, ExpressionGrammar.expression(in));
-            in.refuse(":", "assignment to a slice");
-            in.expect("]");
-        }
-        in.refuse(".", "assignment to a field");
-        in.expect("=");
-        return new Dml.Assignment(
-                List.of(new Name(column.value(), column.position())),
-                subscripts,
-                ExpressionGrammar.expression(in));
-    }
-
     static Name targetColumn(Tokens in) {
         int position = in.position();
         String name = NameGrammar.name(in);
-        in.refuse("[", "an element of a column in a list of columns");
-        in.refuse(".", "a target column with a table name or a field");
-        return new Name(name, position);
+        return new Name(name, position, TargetPathGrammar.steps(in));
     }
 
     private static @Nullable Expr where(Tokens in) {

@@ -7,6 +7,8 @@ import io.capstan.sql.syntax.FromItem.Join;
 import io.capstan.sql.syntax.FromItem.JoinKind;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.TypeDdl;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -181,17 +183,25 @@ final class FromGrammar {
     private static FromItem function(Tokens in, Expr call) {
         boolean withOrdinality = in.accept("with", "ordinality");
         if (in.at("as", "(")) {
-            throw in.unsupported("a column definition list");
+            in.next();
+            return new FromItem.Function(
+                    call,
+                    withOrdinality,
+                    null,
+                    in.parenthesizedList(_ -> UserTypeGrammar.attribute(in, NameGrammar.name(in))));
         }
-        return new FromItem.Function(call, withOrdinality, alias(in, FromGrammar::functionColumn));
-    }
-
-    private static String functionColumn(Tokens in) {
-        String name = NameGrammar.name(in);
-        if (in.current().isNonReserved()) {
-            throw in.unsupported("a column definition list");
-        }
-        return name;
+        List<String> names = new ArrayList<>();
+        List<TypeDdl.Attribute> definitions = new ArrayList<>();
+        Alias alias =
+                alias(
+                        in,
+                        _ -> {
+                            names.add(NameGrammar.name(in));
+                            if (names.size() == 1 ? !in.atAny(",", ")") : !definitions.isEmpty())
+                                definitions.add(UserTypeGrammar.attribute(in, names.getLast()));
+                            return names.getLast();
+                        });
+        return new FromItem.Function(call, withOrdinality, alias, List.copyOf(definitions));
     }
 
     private static boolean atAlias(Tokens in) {

@@ -6,6 +6,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Ddl.ObjectKind;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TypeDdl;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ final class ObjectGrammar {
         if (in.accept("constraint")) {
             String constraint = NameGrammar.name(in);
             in.expect("on");
+            if (in.at("domain") && in.following().isName()) {
+                in.next();
+                return new TypeDdl.CommentOnCheck(
+                        NameGrammar.qualified(in), constraint, commentText(in));
+            }
             return new Ddl.CommentOnConstraint(
                     NameGrammar.qualified(in), constraint, commentText(in));
         }

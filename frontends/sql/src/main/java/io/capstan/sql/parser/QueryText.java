@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -82,6 +83,15 @@ public final class QueryText {
         }
     }
 
+    /// Replaces the name at this position with all its parts.
+    public void replaceQualifiedName(int position, String replacement) {
+        Integer first = indexByPosition.get(position);
+        if (first == null) return;
+        int last = first;
+        while (areAt(last + 1, ".")) last += 2;
+        replace(first, last, replacement);
+    }
+
     /// Replaces `*`, `t.*` or `(t).*`. The position is that of `t`, if there is one.
     public void replaceStar(int position, List<String> items) {
         Integer first = indexByPosition.get(position);
@@ -100,6 +110,47 @@ public final class QueryText {
                 && !(areAt(first - 1, "(") && !isListStart(first - 1))) {
             replace(first, last, String.join(", ", items));
         }
+    }
+
+    /// Edits the row constructor at this position: keeps the items that `kept` says, and appends
+    /// NULLs. Call it after all edits inside the items.
+    public void replaceItems(int position, List<Boolean> kept, int nulls) {
+        Integer first = indexByPosition.get(position);
+        if (first == null) return;
+        int open = areAt(first, "row") ? first + 1 : first;
+        List<Integer> separators = areAt(open, "(") ? separators(open) : List.of();
+        if (separators.size() != Math.max(1, kept.size()) + 1) return;
+        int start = tokens.get(first).start();
+        int end = tokens.get(separators.getLast()).end();
+        List<String> items = new ArrayList<>();
+        for (int i = 0; i < kept.size(); i++) {
+            if (kept.get(i))
+                items.add(editedBetween(separators.get(i), separators.get(i + 1)).strip());
+        }
+        items.addAll(Collections.nCopies(nulls, "NULL"));
+        edits.keySet().removeIf(at -> at >= start && at < end);
+        replace(first, separators.getLast(), "ROW(" + String.join(", ", items) + ")");
+    }
+
+    /// The parenthesis at this index, the commas of its list, and the one that closes it.
+    private List<Integer> separators(int open) {
+        List<Integer> found = new ArrayList<>(List.of(open));
+        for (int i = open + 1, depth = 1; depth > 0 && i < tokens.size(); i++) {
+            if (areAt(i, "(") || areAt(i, "[")) depth++;
+            if (areAt(i, ")") || areAt(i, "]")) depth--;
+            if (depth == 0 || (depth == 1 && areAt(i, ","))) found.add(i);
+        }
+        return found;
+    }
+
+    private String editedBetween(int leftSeparator, int rightSeparator) {
+        int start = tokens.get(leftSeparator).end();
+        int end = tokens.get(rightSeparator).start();
+        Map<Integer, Edit> inside = new TreeMap<>();
+        edits.forEach((at, edit) -> {
+            if (at >= start && at < end) inside.put(at, edit);
+        });
+        return apply(inside, text.substring(0, end)).substring(start);
     }
 
     /// Turns `a NATURAL JOIN b` into `a JOIN b USING (columns)`.

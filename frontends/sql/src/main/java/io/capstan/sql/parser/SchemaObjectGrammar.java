@@ -22,6 +22,8 @@ final class SchemaObjectGrammar {
         return switch (in.syntax()) {
             case "statistics" -> orReplace ? null : StatisticsGrammar.create(in);
             // Types and collations
+            case "type" -> orReplace ? null : UserTypeGrammar.create(in);
+            case "domain" -> orReplace ? null : DomainGrammar.create(in);
 
             // Routines
             case "function", "procedure" -> RoutineGrammar.create(in, orReplace);
@@ -65,6 +67,8 @@ final class SchemaObjectGrammar {
                 switch (name.kind()) {
                     case STATISTICS -> StatisticsGrammar.alter(in, name);
                     // Types and collations
+                    case TYPE -> UserTypeGrammar.alter(in, name.name());
+                    case DOMAIN -> DomainGrammar.alter(in, name.name());
 
                     // Routines
                     case FUNCTION, PROCEDURE, ROUTINE -> RoutineGrammar.alter(in, name);

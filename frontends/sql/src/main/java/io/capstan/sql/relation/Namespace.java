@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 public interface Namespace {
     /// The relation in `schema`, or in the search path if `schema` is null.
     Optional<Relation> relation(@Nullable String schema, String name);
+
+    /// The user's type or row type in `schema`, or in the search path if `schema` is null.
+    default Optional<SqlType> type(@Nullable String schema, String name) {
+        return Optional.empty();
+    }
 
     FunctionCatalog functions();
 

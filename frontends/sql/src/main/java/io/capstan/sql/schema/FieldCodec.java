@@ -50,11 +50,13 @@ final class FieldCodec {
     }
 
     static void writeType(WireWriter out, SqlType type) {
-        out.varint(type.oid()).i32(type.typmod());
+        out.varint(type.unsignedOid()).i32(type.typmod());
     }
 
     static SqlType readType(WireReader in) {
         long oid = in.varint();
+        if (oid >= SqlCatalog.FIRST_USER_OID)
+            return SqlType.unlinked((int) oid).withTypmod(in.i32());
         return SqlType.byOid(oid)
                 .orElseThrow(
                         () -> new MalformedDataException("the catalog has the unknown type " + oid))

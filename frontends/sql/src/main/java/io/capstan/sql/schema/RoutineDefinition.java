@@ -119,6 +119,7 @@ public record RoutineDefinition(
                 uses);
     }
 
+    @Override
     public RoutineDefinition mapTypes(UnaryOperator<SqlType> change) {
         UnaryOperator<DeclaredType> mapped =
                 type ->

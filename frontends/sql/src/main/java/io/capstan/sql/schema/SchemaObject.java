@@ -6,6 +6,7 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// A catalog entry of any other kind than a schema, relation or comment: a type, a routine, a
 /// trigger, or a fact about another object. A kind is an immutable record with value equality, and
@@ -29,7 +30,10 @@ public non-sealed interface SchemaObject extends CatalogEntry {
 
         /// Dependencies on built-in types are harmless, and nothing shows them.
         public static Dependency on(SqlType type) {
-            return on(type.relationOid() != 0 ? type.relationOid() : type.oid());
+            return on(
+                    type.relationOid() != 0 && type.domain() == null
+                            ? type.relationOid()
+                            : type.oid());
         }
     }
 
@@ -89,6 +93,12 @@ public non-sealed interface SchemaObject extends CatalogEntry {
     /// The types that tell a routine from others of its name.
     default List<SqlType> identityArguments() {
         return List.of();
+    }
+
+    /// The object with each [SqlType] in it replaced. A kind that stores types must implement it,
+    /// because a user's type is read as a bare oid; see [CatalogTypes].
+    default SchemaObject mapTypes(UnaryOperator<SqlType> link) {
+        return this;
     }
 
     /// Whether a change of it gives its parent table a new version, so that open writers fail.

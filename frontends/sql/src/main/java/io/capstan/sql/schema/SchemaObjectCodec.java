@@ -10,6 +10,9 @@ final class SchemaObjectCodec {
     static SchemaObject read(int tag, int oid, WireReader in) {
         return switch (tag) {
             // 20 to 34: types and collations
+            case EnumDefinition.TAG -> EnumDefinition.read(oid, in);
+            case DomainDefinition.TAG -> DomainDefinition.read(oid, in);
+            case CompositeDefinition.TAG -> CompositeDefinition.read(oid, in);
 
             // 35 to 44: routines
             case RoutineDefinition.TAG -> RoutineDefinition.read(oid, in);

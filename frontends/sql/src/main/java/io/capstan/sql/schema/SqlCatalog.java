@@ -1,5 +1,6 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,6 +31,7 @@ public final class SqlCatalog {
     private record Name(int schemaOid, String name) {}
 
     private final long version;
+    private final CatalogTypes types;
     private final SortedMap<Integer, CatalogEntry> entries = new TreeMap<>();
     private final Map<String, SchemaDefinition> schemas = new LinkedHashMap<>();
     private final Map<Name, RelationDefinition> relations = new LinkedHashMap<>();
@@ -44,6 +46,7 @@ public final class SqlCatalog {
     public SqlCatalog(long version, Collection<? extends CatalogEntry> content) {
         this.version = version;
         for (CatalogEntry entry : content) entries.put(entry.oid(), entry);
+        types = new CatalogTypes(entries);
         for (CatalogEntry entry : entries.values()) {
             if (entry instanceof SchemaDefinition schema) schemas.put(schema.name(), schema);
             if (entry instanceof RelationDefinition relation)
@@ -208,6 +211,26 @@ public final class SqlCatalog {
 
     public Optional<RelationDefinition> relation(int schemaOid, String name) {
         return Optional.ofNullable(relations.get(new Name(schemaOid, name)));
+    }
+
+    public CatalogTypes types() {
+        return types;
+    }
+
+    /// The user's type or row type with this name. `_name` is the array type of `name`.
+    public Optional<SqlType> type(int schemaOid, String name) {
+        return scalarType(schemaOid, name)
+                .or(() ->
+                        name.startsWith("_")
+                                ? scalarType(schemaOid, name.substring(1)).map(SqlType::array)
+                                : Optional.empty());
+    }
+
+    private Optional<SqlType> scalarType(int schemaOid, String name) {
+        return named(TypeDefinition.class, schemaOid, name).stream()
+                .findFirst()
+                .map(types::of)
+                .or(() -> relation(schemaOid, name).flatMap(types::rowType));
     }
 
     public Optional<TableIndex> index(int schemaOid, String name) {

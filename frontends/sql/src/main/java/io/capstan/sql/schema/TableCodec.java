@@ -93,12 +93,12 @@ final class TableCodec {
                 in.varintAsInt(), FieldCodec.readOptional(in), in.bool(), in.bool());
     }
 
-    private static void writeCheck(WireWriter out, CheckConstraint check) {
+    static void writeCheck(WireWriter out, CheckConstraint check) {
         FieldCodec.writeExpression(out.varint(check.oid()).text(check.name()), check.condition());
         out.bool(check.validated());
     }
 
-    private static CheckConstraint readCheck(WireReader in) {
+    static CheckConstraint readCheck(WireReader in) {
         return new CheckConstraint(
                 in.varintAsInt(), in.text(), FieldCodec.readExpression(in), in.bool());
     }

@@ -186,6 +186,10 @@ public record TableDefinition(
                 replace(columns, column, TableColumn::number), allIndexes, checks, foreignKeys);
     }
 
+    public TableDefinition withColumns(List<TableColumn> newColumns) {
+        return containing(newColumns, allIndexes, checks, foreignKeys);
+    }
+
     /// Adds the index, or replaces the one with its oid.
     public TableDefinition with(IndexDefinition index) {
         return containing(

@@ -28,6 +28,10 @@ public record ViewDefinition(
         return new ViewDefinition(oid, newSchemaOid, newName, columns, sql, dependencies);
     }
 
+    public ViewDefinition withSql(String newSql) {
+        return new ViewDefinition(oid, schemaOid, name, columns, newSql, dependencies);
+    }
+
     /// The view with another version of one of its columns.
     public ViewDefinition with(TableColumn changed) {
         List<TableColumn> all =

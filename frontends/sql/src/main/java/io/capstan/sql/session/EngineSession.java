@@ -10,6 +10,7 @@ import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.parser.StatementText;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.Command;
@@ -211,6 +212,9 @@ final class EngineSession implements SqlSession {
 
         private static SqlType type(int oid) {
             if (oid == 0) return SqlType.UNKNOWN;
+            // Planning links it, with a catalog that is known to be current.
+            if (Integer.toUnsignedLong(oid) >= SqlCatalog.FIRST_USER_OID)
+                return SqlType.unlinked(oid);
             return SqlType.byOid(oid)
                     .orElseThrow(() ->
                             SqlException.unsupported(

@@ -47,7 +47,9 @@ record NamedStatements(EngineSession session) {
                     MAX_STATEMENTS);
         List<SqlType> types =
                 prepare.parameterTypes().stream()
-                        .map(type -> TypeResolver.resolve(type).withoutTypmod())
+                        .map(type ->
+                                TypeResolver.resolve(type, session.context().names())
+                                        .withoutTypmod())
                         .toList();
         PlannedStatement prepared = PlannedStatement.of(session, prepare.statement(), types);
         var _ = prepared.columns(); // fixes the result type
@@ -144,7 +146,14 @@ record NamedStatements(EngineSession session) {
                     binder.emptyScope()
                             .assignment(
                                     execute.arguments().get(i),
-                                    new Column("$" + (i + 1), types.get(i), 0),
+                                    new Column(
+                                            "$" + (i + 1),
+                                            session.context()
+                                                    .names()
+                                                    .catalog()
+                                                    .types()
+                                                    .current(types.get(i)),
+                                            0),
                                     Clause.EXECUTE_PARAMETER));
         }
         Execution execution = binder.finish().start(session.context(), new Object[0]);

@@ -106,7 +106,10 @@ final class RowPlan implements Plan {
     }
 
     boolean usesRelations() {
-        return !onlyReads() || callsRoutines() || !bound.relations().isEmpty();
+        return !onlyReads()
+                || callsRoutines()
+                || !bound.relations().isEmpty()
+                || bound.usesUserTypes();
     }
 
     @Override

@@ -31,6 +31,8 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.write.DomainConstraints;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.TypeKind;
@@ -49,6 +51,7 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     private final SessionContext context;
     private final OpenSessionRequest request;
     private final Environment environment;
+    private @Nullable DomainConstraints domainConstraints;
     private final Tids.Printed printedTids = new Tids.Printed();
 
     SessionValues(SessionContext context, OpenSessionRequest request, Environment environment) {
@@ -150,6 +153,13 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public long objectId(TypeKind kind, String name) {
         return ObjectNames.oid(this, kind, name);
+    }
+
+    @Override
+    public void checkDomain(SqlType domain, @Nullable Object value) {
+        if (domainConstraints == null || !domainConstraints.isCurrent())
+            domainConstraints = new DomainConstraints(context);
+        domainConstraints.check(domain, value);
     }
 
     @Override

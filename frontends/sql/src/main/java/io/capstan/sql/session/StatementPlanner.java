@@ -163,7 +163,12 @@ record StatementPlanner(
         return parameterTypes == null
                 ? StatementBinder.withoutParameters(context.names(), nested)
                         .withVariables(variables)
-                : new StatementBinder(context.names(), parameterTypes, nested);
+                : new StatementBinder(
+                        context.names(),
+                        parameterTypes.stream()
+                                .map(context.names().catalog().types()::current)
+                                .toList(),
+                        nested);
     }
 
     private StatementResult changeSchema(Ddl ddl) {

@@ -72,13 +72,7 @@ public sealed interface Dml extends Statement {
 
     /// `column = value`. There are several columns only in `(a, b) = (query)`, whose value is an
     /// [Expr.ScalarSubquery]; `(a, b) = (1, 2)` becomes two assignments.
-    ///
-    /// @param subscripts those of `column[i][j] = value`
-    record Assignment(List<Name> columns, List<Expr> subscripts, Expr value) {
-        public Assignment(List<Name> columns, Expr value) {
-            this(columns, List.of(), value);
-        }
-    }
+    record Assignment(List<Name> columns, Expr value) {}
 
     /// `ON CONFLICT [(target) WHERE targetWhere | ON CONSTRAINT constraint] DO ...`. DO NOTHING has
     /// no assignments.

@@ -23,7 +23,18 @@ public sealed interface FromItem {
 
     /// A function, which is always lateral. The call is an [Expr.FunctionCall] or looks like one,
     /// such as COALESCE.
-    record Function(Expr call, boolean withOrdinality, @Nullable Alias alias) implements FromItem {}
+    ///
+    /// @param definitions the columns of a function that returns `record`: `AS t (a int)`
+    record Function(
+            Expr call,
+            boolean withOrdinality,
+            @Nullable Alias alias,
+            List<TypeDdl.Attribute> definitions)
+            implements FromItem {
+        public Function(Expr call, boolean withOrdinality, @Nullable Alias alias) {
+            this(call, withOrdinality, alias, List.of());
+        }
+    }
 
     /// A join with at most one of `natural`, `on` and `using`. CROSS JOIN is INNER with none.
     record Join(

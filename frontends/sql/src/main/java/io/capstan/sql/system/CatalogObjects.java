@@ -43,7 +43,9 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
     Stream<RelationInfo> relations() {
         return Stream.concat(
                 SystemCatalog.RELATIONS.stream(),
-                Stream.concat(defined(RelationInfo.class), indexes()));
+                Stream.concat(
+                        Stream.concat(defined(RelationInfo.class), indexes()),
+                        UserTypeTables.relations(catalog)));
     }
 
     Stream<RelationInfo.Table> tables() {
@@ -101,6 +103,10 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
                         tablesWithPart(oid)
                                 .flatMap(RelationInfo.Table::indexes)
                                 .filter(index -> index.oid() == oid)
+                                .findFirst())
+                .or(() ->
+                        UserTypeTables.relations(catalog)
+                                .filter(type -> type.oid() == oid)
                                 .findFirst());
     }
 
@@ -178,7 +184,12 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
         }
         return catalog.relation(schema.oid(), name)
                 .map(this::info)
-                .or(() -> catalog.index(schema.oid(), name).map(this::indexInfo));
+                .or(() -> catalog.index(schema.oid(), name).map(this::indexInfo))
+                .or(() ->
+                        UserTypeTables.relations(catalog)
+                                .filter(type ->
+                                        type.schema().equals(schema) && type.name().equals(name))
+                                .findFirst());
     }
 
     /// The table that has this index or constraint, if any. It runs once per row of some queries.

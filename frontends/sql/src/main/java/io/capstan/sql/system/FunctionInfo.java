@@ -27,8 +27,10 @@ record FunctionInfo(
     private static final List<String> CODECS =
             Stream.of("in", "out", "recv", "send")
                     .flatMap(direction ->
-                            SqlType.all().stream()
-                                    .map(type -> TypeProperties.codecName(type, direction)))
+                            Stream.concat(
+                                    SqlType.all().stream()
+                                            .map(type -> TypeProperties.codecName(type, direction)),
+                                    Stream.of("enum_" + direction, "domain_" + direction)))
                     .distinct()
                     .toList();
 
@@ -177,6 +179,7 @@ record FunctionInfo(
                         case ANYNONARRAY -> 2776;
                         case ANYRANGE -> 3831;
                         case ANYMULTIRANGE -> 4537;
+                        case ANYENUM -> 3500;
                         case ANYCOMPATIBLE -> 5077;
                         case ANYCOMPATIBLEARRAY -> 5078;
                     };

@@ -1,6 +1,7 @@
 package io.capstan.sql.system;
 
 import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
@@ -8,6 +9,7 @@ import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.RoleName;
+import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,11 @@ public final class ObjectNames {
             return findOverload(objects, text)
                     .orElseThrow(() -> missing(SqlState.UNDEFINED_FUNCTION, "function", text));
         }
+        if (kind == TypeKind.REGTYPE) {
+            TypeName type = Parser.parseTypeName(text);
+            return TypeInfo.oid(objects, type)
+                    .orElseGet(() -> TypeResolver.resolve(type).unsignedOid());
+        }
         QualifiedName name = Parser.parseQualifiedName(text);
         return findOid(objects, kind, name).orElseThrow(() -> undefined(objects, kind, name));
     }
@@ -38,6 +45,7 @@ public final class ObjectNames {
     static Optional<String> findName(CatalogObjects objects, TypeKind kind, long oid) {
         return switch (kind) {
             case REGCLASS -> objects.relation(oid).map(objects::shortName);
+            case REGTYPE -> TypeInfo.find(objects, oid).map(TypeInfo::shortName);
             case REGNAMESPACE ->
                     objects.schema(oid).map(SchemaDefinition::name).map(Identifiers::quote);
             case REGPROC ->

@@ -19,6 +19,7 @@ sealed interface RelationInfo extends SchemaMember {
         INDEX('i'),
         VIEW('v'),
         MATERIALIZED_VIEW('m'),
+        COMPOSITE_TYPE('c'),
         SEQUENCE('S');
 
         final char code;
@@ -32,7 +33,7 @@ sealed interface RelationInfo extends SchemaMember {
 
     Kind kind();
 
-    /// A table or view of a system schema.
+    /// A table or view of a system schema, or the fields of a composite type.
     record BuiltIn(
             int oid, SchemaDefinition schema, String name, Kind kind, List<TableColumn> columns)
             implements RelationInfo {}

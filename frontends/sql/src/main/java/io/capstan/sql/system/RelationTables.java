@@ -56,7 +56,7 @@ final class RelationTables {
                 .column("oid", OID, RelationInfo::oid)
                 .column("relname", NAME, RelationInfo::name)
                 .column("relnamespace", OID, row -> row.schema().oid())
-                .constant("reltype", OID, 0)
+                .lookup("reltype", OID, UserTypeTables::typeOf)
                 .constant("reloftype", OID, 0)
                 .constant("relowner", OID, Oids.OWNER)
                 .column("relam", OID, RelationTables::accessMethod)
@@ -228,7 +228,7 @@ final class RelationTables {
             case TABLE, MATERIALIZED_VIEW ->
                     PartitionTables.isPartitioned(relation) ? 0 : Oids.HEAP;
             case INDEX -> Oids.BTREE;
-            case VIEW, SEQUENCE -> 0;
+            case VIEW, SEQUENCE, COMPOSITE_TYPE -> 0;
         };
     }
 

@@ -5,12 +5,14 @@ import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.VARCHAR;
 
+import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SequenceDefinition.Options;
 import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -79,15 +81,27 @@ final class StandardRelationViews {
                 .fullName("table", PgAttributeRow::relation)
                 .column("column_name", NAME, PgAttributeRow::name)
                 .column("ordinal_position", INT4, PgAttributeRow::number)
-                .column(
+                .lookup(
                         "column_default",
                         VARCHAR,
-                        row -> row.isGenerated() ? null : row.expression())
-                .column("is_nullable", VARCHAR, row -> !row.definition().notNull())
-                .column(
+                        (objects, row) ->
+                                row.isGenerated() || row.expression() == null
+                                        ? null
+                                        : new ShownNames(objects).in(row.expression()))
+                .lookup(
+                        "is_nullable",
+                        VARCHAR,
+                        (objects, row) ->
+                                !row.definition().notNull()
+                                        && new TypeInfo(objects, row.type())
+                                                .domain()
+                                                .filter(DomainDefinition::notNull)
+                                                .isEmpty())
+                .lookup(
                         "data_type",
                         VARCHAR,
-                        ofType(type -> type.hasElements() ? "ARRAY" : type.displayName()))
+                        (objects, row) ->
+                                new TypeInfo(objects, row.type()).underlying().standardName())
                 .column("character_maximum_length", INT4, ofType(TypeProperties::maxCharacters))
                 .column("character_octet_length", INT4, ofType(TypeProperties::maxBytes))
                 .column("numeric_precision", INT4, ofType(TypeProperties::precision))
@@ -98,10 +112,32 @@ final class StandardRelationViews {
                 .nulls(INT4, "interval_precision")
                 .nulls(NAME, "character_set_catalog", "character_set_schema", "character_set_name")
                 .nulls(NAME, "collation_catalog", "collation_schema", "collation_name")
-                .nulls(NAME, "domain_catalog", "domain_schema", "domain_name")
+                .lookup(
+                        "domain_catalog",
+                        NAME,
+                        (objects, row) ->
+                                row.type().isDomain() ? objects.session().database() : null)
+                .lookup(
+                        "domain_schema",
+                        NAME,
+                        (objects, row) ->
+                                row.type().isDomain()
+                                        ? new TypeInfo(objects, row.type()).schema().name()
+                                        : null)
+                .column(
+                        "domain_name",
+                        NAME,
+                        row -> row.type().isDomain() ? row.type().name() : null)
                 .databaseName("udt_catalog")
-                .constant("udt_schema", NAME, CatalogObjects.PG_CATALOG.name())
-                .column("udt_name", NAME, ofType(SqlType::name))
+                .lookup(
+                        "udt_schema",
+                        NAME,
+                        (objects, row) ->
+                                new TypeInfo(objects, row.type()).underlying().schema().name())
+                .lookup(
+                        "udt_name",
+                        NAME,
+                        (objects, row) -> new TypeInfo(objects, row.type()).underlying().name())
                 .nulls(NAME, "scope_catalog", "scope_schema", "scope_name")
                 .nulls(INT4, "maximum_cardinality")
                 .column("dtd_identifier", NAME, PgAttributeRow::number)
@@ -167,7 +203,11 @@ final class StandardRelationViews {
 
     private static Function<PgAttributeRow, @Nullable Object> ofType(
             Function<SqlType, @Nullable Object> property) {
-        return column -> property.apply(column.type());
+        return column ->
+                property.apply(
+                        column.type().isDomain()
+                                ? Objects.requireNonNull(column.type().domain()).base()
+                                : column.type());
     }
 
     private static BiFunction<CatalogObjects, PgAttributeRow, @Nullable Object> ofIdentity(

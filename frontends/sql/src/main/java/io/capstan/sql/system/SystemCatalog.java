@@ -29,6 +29,7 @@ public final class SystemCatalog {
         // Types and collations
         all.addAll(TypeTables.all());
         all.add(RangeTables.pgRange());
+        all.addAll(UserTypeTables.all());
 
         // Routines
         all.addAll(OperatorTables.all());
@@ -74,6 +75,7 @@ public final class SystemCatalog {
     private static List<AddedRows> addedRows() {
         List<AddedRows> all = new ArrayList<>();
         // Types and collations
+        all.addAll(UserTypeTables.addedRows());
 
         // Routines
         all.add(new AddedRows("pg_proc", RoutineTables::pgProc));

@@ -7,10 +7,8 @@ import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.SequenceDefinition;
-import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
-import io.capstan.sql.type.TypeNames;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,7 +51,11 @@ public final class SystemFunctions {
         add(
                 "pg_get_constraintdef(oid, bool?) text",
                 (objects, a) ->
-                        objects.constraint(a.int8(0)).map(printer(objects, a, 1)::constraint));
+                        objects.constraint(a.int8(0))
+                                .map(printer(objects, a, 1)::constraint)
+                                .or(() ->
+                                        UserTypeTables.checkDefinition(
+                                                printer(objects, a, 1), a.int8(0))));
         add(
                 "pg_get_statisticsobjdef(oid) text",
                 (objects, a) ->
@@ -152,7 +154,9 @@ public final class SystemFunctions {
                                             Parser.parseQualifiedName(a.text(0)))
                                     .map(Integer::longValue));
         }
-        add("to_regtype(text) regtype", (_, a) -> typeOid(Parser.parseTypeName(a.text(0))));
+        add(
+                "to_regtype(text) regtype",
+                (objects, a) -> TypeInfo.oid(objects, Parser.parseTypeName(a.text(0))));
         add(
                 "to_regprocedure(text) regprocedure",
                 (objects, a) ->
@@ -168,8 +172,10 @@ public final class SystemFunctions {
         add(
                 "pg_table_is_visible(oid) bool",
                 (objects, a) -> objects.relation(a.int8(0)).map(objects::isVisible));
+        add(
+                "pg_type_is_visible(oid) bool",
+                (objects, a) -> TypeInfo.find(objects, a.int8(0)).map(TypeInfo::isVisible));
         // All of these are in pg_catalog, which every search path includes.
-        add("pg_type_is_visible(oid) bool", (_, a) -> SqlType.byOid(a.int8(0)).map(_ -> true));
         add(
                 "pg_function_is_visible(oid) bool",
                 (objects, a) ->
@@ -284,15 +290,6 @@ public final class SystemFunctions {
         return a.array(0).elements().stream()
                 .map(oid -> FunctionInfo.typeName((Long) Objects.requireNonNull(oid)))
                 .collect(Collectors.joining(", "));
-    }
-
-    private static Optional<Long> typeOid(TypeName name) {
-        String schema = name.name().schema();
-        if (schema != null && !schema.equals(CatalogObjects.PG_CATALOG.name())) {
-            return Optional.empty();
-        }
-        return TypeNames.find(name.name().name())
-                .map(type -> (long) (name.array() ? type.array() : type).oid());
     }
 
     private static Optional<ObjectComment> comment(CatalogObjects objects, long oid, int column) {

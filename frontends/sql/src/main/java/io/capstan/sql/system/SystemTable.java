@@ -121,6 +121,7 @@ final class SystemTable<T> implements VirtualTable {
         return switch (value) {
             case Boolean truth when type.isText() -> truth ? "YES" : "NO";
             case Number number when type.isText() -> number.toString();
+            case Integer oid when type.is(SqlType.OID) -> Integer.toUnsignedLong(oid);
             case Integer number -> number.longValue();
             case Character code -> code.toString();
             case List<?> list -> {

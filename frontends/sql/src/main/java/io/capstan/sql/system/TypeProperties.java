@@ -33,6 +33,7 @@ final class TypeProperties {
     }
 
     static char storage(SqlType type) {
+        if (type.isDomain()) return storage(type.base());
         if (type.is(SqlType.NUMERIC) || type.category() == 'I') {
             return 'm';
         }
@@ -48,7 +49,7 @@ final class TypeProperties {
     }
 
     static int operatorClass(SqlType type) {
-        return FIRST_OPERATOR_CLASS_OID + type.oid();
+        return FIRST_OPERATOR_CLASS_OID + type.withoutDefinition().oid();
     }
 
     /// The name of the type's `in`, `out`, `recv` or `send` function. Drivers recognise arrays by
@@ -57,6 +58,12 @@ final class TypeProperties {
         if (type.isArray()) {
             return "array_" + direction;
         }
+        if (type.isDomain())
+            return direction.matches("in|recv")
+                    ? "domain_" + direction
+                    : codecName(type.base(), direction);
+        if (type.isEnum()) return "enum_" + direction;
+        if (type.is(SqlType.RECORD)) return "record_" + direction;
         if (type.kind().hasHandler()) {
             return type.kind().handler().codecPrefix(type) + direction;
         }
@@ -95,7 +102,7 @@ final class TypeProperties {
     }
 
     static @Nullable Integer precision(SqlType type) {
-        if (type.isArray()) {
+        if (type.isArray() || type.isDomain()) {
             return null;
         }
         return switch (type.kind()) {

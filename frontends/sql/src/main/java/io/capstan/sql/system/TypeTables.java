@@ -15,6 +15,7 @@ import static io.capstan.sql.type.SqlType.REGPROC;
 import static io.capstan.sql.type.SqlType.TEXT;
 
 import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -44,38 +45,50 @@ final class TypeTables {
     }
 
     private static SystemTable<?> pgType() {
-        return inPgCatalog("pg_type", 1247, _ -> SqlType.all().stream())
-                .column("oid", OID, SqlType::oid)
-                .column("typname", NAME, SqlType::name)
-                .constant("typnamespace", OID, Oids.PG_CATALOG)
+        return inPgCatalog("pg_type", 1247, TypeInfo::all)
+                .column("oid", OID, TypeInfo::oid)
+                .column("typname", NAME, TypeInfo::name)
+                .column("typnamespace", OID, row -> row.schema().oid())
                 .constant("typowner", OID, Oids.OWNER)
-                .column("typlen", INT2, SqlType::length)
-                .column("typbyval", BOOL, TypeProperties::passedByValue)
-                .column("typtype", CHAR, RangeTables::typeCode)
-                .column("typcategory", CHAR, SqlType::category)
-                .column("typispreferred", BOOL, SqlType::isPreferred)
+                .column("typlen", INT2, row -> row.type().length())
+                .column("typbyval", BOOL, row -> TypeProperties.passedByValue(row.type()))
+                .column("typtype", CHAR, TypeInfo::kindCode)
+                .column("typcategory", CHAR, row -> row.type().category())
+                .column(
+                        "typispreferred",
+                        BOOL,
+                        row -> row.type().isPreferred() && !row.type().isDomain())
                 .flags(true, "typisdefined")
                 .constant("typdelim", CHAR, ',')
-                .constant("typrelid", OID, 0)
+                .column("typrelid", OID, TypeInfo::relationOid)
                 .constant("typsubscript", REGPROC, 0)
-                .column("typelem", OID, type -> type.hasElements() ? type.element().oid() : 0)
-                .column("typarray", OID, TypeTables::arrayOid)
-                .column("typinput", REGPROC, type -> FunctionInfo.codecOid(type, "in"))
-                .column("typoutput", REGPROC, type -> FunctionInfo.codecOid(type, "out"))
-                .column("typreceive", REGPROC, type -> FunctionInfo.codecOid(type, "recv"))
-                .column("typsend", REGPROC, type -> FunctionInfo.codecOid(type, "send"))
+                .column("typelem", OID, TypeInfo::elementOid)
+                .column("typarray", OID, TypeInfo::arrayOid)
+                .column("typinput", REGPROC, row -> FunctionInfo.codecOid(row.type(), "in"))
+                .column("typoutput", REGPROC, row -> FunctionInfo.codecOid(row.type(), "out"))
+                .column("typreceive", REGPROC, row -> FunctionInfo.codecOid(row.type(), "recv"))
+                .column("typsend", REGPROC, row -> FunctionInfo.codecOid(row.type(), "send"))
                 .constant("typmodin", REGPROC, 0)
                 .constant("typmodout", REGPROC, 0)
                 .constant("typanalyze", REGPROC, 0)
-                .column("typalign", CHAR, TypeProperties::alignment)
-                .column("typstorage", CHAR, TypeProperties::storage)
-                .flags(false, "typnotnull")
-                .constant("typbasetype", OID, 0)
-                .constant("typtypmod", INT4, -1)
-                .constant("typndims", INT4, 0)
-                .column("typcollation", OID, TypeProperties::collation)
-                .nulls(PG_NODE_TREE, "typdefaultbin")
-                .nulls(TEXT, "typdefault")
+                .column("typalign", CHAR, row -> TypeProperties.alignment(row.type()))
+                .column("typstorage", CHAR, row -> TypeProperties.storage(row.type()))
+                .column(
+                        "typnotnull",
+                        BOOL,
+                        row -> row.domain().map(DomainDefinition::notNull).orElse(false))
+                .column(
+                        "typbasetype",
+                        OID,
+                        row -> row.type().isDomain() ? row.underlying().oid() : 0)
+                .column("typtypmod", INT4, row -> row.underlying().type().typmod())
+                .column(
+                        "typndims",
+                        INT4,
+                        row -> row.type().isDomain() && row.underlying().type().isArray() ? 1 : 0)
+                .column("typcollation", OID, row -> TypeProperties.collation(row.type()))
+                .column("typdefaultbin", PG_NODE_TREE, TypeInfo::defaultSql)
+                .lookup("typdefault", TEXT, UserTypeTables::defaultText)
                 .nulls(ACLITEM.array(), "typacl")
                 .build();
     }
@@ -163,9 +176,5 @@ final class TypeTables {
                 .constant("lanvalidator", OID, 0)
                 .nulls(ACLITEM.array(), "lanacl")
                 .build();
-    }
-
-    private static int arrayOid(SqlType type) {
-        return !type.isArray() && type.kind().hasArrayType() ? type.array().oid() : 0;
     }
 }

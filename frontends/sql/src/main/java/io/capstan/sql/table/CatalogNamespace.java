@@ -12,6 +12,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CatalogEntry;
@@ -29,6 +30,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -190,6 +192,18 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public boolean isBarrier(View view) {
         return ViewOptions.of(catalog, view.oid()).securityBarrier();
+    }
+
+    @Override
+    public Optional<SqlType> type(@Nullable String schema, String name) {
+        return (schema == null ? relationSearchPath() : List.of(schema))
+                .stream()
+                        .flatMap(each -> catalog.schema(each).stream())
+                        .flatMap(each -> catalog.type(each.oid(), name).stream())
+                        .findFirst()
+                        .or(() ->
+                                builtIns.relation(schema == null ? SYSTEM_SCHEMA : schema, name)
+                                        .map(UserTypes::rowOf));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,11 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
     @Override
     public boolean isBarrier(View inner) {
         return names.isBarrier(inner);
+    }
+
+    @Override
+    public Optional<SqlType> type(@Nullable String schema, String name) {
+        return names.type(schema, name);
     }
 
     @Override

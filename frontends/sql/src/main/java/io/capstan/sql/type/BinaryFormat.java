@@ -34,7 +34,7 @@ public final class BinaryFormat {
             Object value = read(in, type, context);
             if (in.remaining() > 0)
                 throw invalid("incorrect binary data format for type " + type.displayName());
-            return Typmods.apply(type, value, false);
+            return Domains.check(type, Typmods.apply(type, value, false), context);
         } catch (MalformedDataException _) {
             throw new SqlException(
                     SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
@@ -77,6 +77,8 @@ public final class BinaryFormat {
             case INT2VECTOR, OIDVECTOR ->
                     writeArray(out, type.element(), (ArrayValue) value, context);
             case RECORD -> writeRecord(out, (RecordValue) value, context);
+            case ENUM -> out.raw(Bytes.utf8(TextFormat.format(type, value, context)));
+            case ARRAY_DOMAIN -> write(out, type.base(), value, context);
             default -> TypeHandlers.send(out, type, value, context);
         };
     }
@@ -115,7 +117,9 @@ public final class BinaryFormat {
             case INTERVAL -> readInterval(in);
             case UUID -> new UUID(in.i64(), in.i64());
             case INT2VECTOR, OIDVECTOR -> readArray(in, type.element(), context);
-            case RECORD -> throw TextFormat.recordInput();
+            case RECORD -> CompositeValues.read(in, type, context);
+            case ENUM -> readText(in, type, context);
+            case ARRAY_DOMAIN -> read(in, type.base(), context);
             default -> type.kind().handler().receive(in, type, context);
         };
     }

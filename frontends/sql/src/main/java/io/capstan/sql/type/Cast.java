@@ -15,9 +15,16 @@ public final class Cast {
     }
 
     public @Nullable Object apply(@Nullable Object value, TypeContext context) {
-        if (value == null) return null;
+        if (value == null) return Domains.<@Nullable Object>check(target, null, context);
         if (Values.isLarge(value)) context.checkInterrupt();
-        return Typmods.apply(target, conversion.function().apply(value, context), explicit);
+        Object fitted =
+                Typmods.apply(target, conversion.function().apply(value, context), explicit);
+        return Domains.check(target, fitted, context);
+    }
+
+    /// Whether it needs the session for the constraints of a domain.
+    public boolean checksDomain() {
+        return target.domain() != null;
     }
 
     /// Whether it may cut characters off.
@@ -27,7 +34,7 @@ public final class Cast {
 
     /// Whether every value stays the same object, with the same order and encodings.
     public boolean keepsValue() {
-        return conversion.keepsValue() && target.typmod() < 0;
+        return conversion.keepsValue() && target.typmod() < 0 && !checksDomain();
     }
 
     /// Whether the result is independent of the time zone, the time and the catalog.

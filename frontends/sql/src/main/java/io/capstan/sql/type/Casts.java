@@ -23,9 +23,15 @@ public final class Casts {
         Conversion conversion = conversion(from, to);
         if (conversion == null || conversion.context().compareTo(context) > 0)
             return Optional.empty();
-        boolean fitsAlready = from.is(to) && from.typmod() == to.typmod();
+        boolean fitsAlready =
+                from.is(to)
+                        && from.typmod() == to.typmod()
+                        && (to.domain() == null || to.domain().equals(from.domain()));
         return Optional.of(
-                new Cast(conversion, fitsAlready ? to.withoutTypmod() : to, context == EXPLICIT));
+                new Cast(
+                        conversion,
+                        fitsAlready ? to.withoutDomains().withoutTypmod() : to,
+                        context == EXPLICIT));
     }
 
     public static boolean isImplicit(SqlType from, SqlType to) {
@@ -35,6 +41,7 @@ public final class Casts {
     }
 
     private static @Nullable Conversion conversion(SqlType from, SqlType to) {
+        if (from.isDomain() || to.isDomain()) return conversion(from.base(), to.base());
         if (from.is(to)) return Conversion.relabel(IMPLICIT);
         if (from.isUnknown()) return parsing(IMPLICIT, to);
         if (from.hasElements() && to.isArray()) {
@@ -43,6 +50,12 @@ public final class Casts {
         }
         Conversion own = TypeHandlers.conversion(from, to);
         if (own != null) return own;
+        if (from.is(SqlType.RECORD) && from.definition() == null && to.is(SqlType.RECORD))
+            return new Conversion(
+                    IMPLICIT,
+                    false,
+                    true,
+                    (row, session) -> CompositeValues.convert((RecordValue) row, to, session));
         if (from.isText()) return fromText(from, to);
         if (to.isText()) return toText(from, to);
         if (from.isArray() || to.isArray() || from.kind().hasHandler() || to.kind().hasHandler())
@@ -124,8 +137,10 @@ public final class Casts {
 
     private static boolean hasImmutableText(SqlType type) {
         if (type.kind().hasHandler()) return type.kind().handler().hasImmutableText(type);
+        if (type.kind() == TypeKind.ARRAY_DOMAIN) return hasImmutableText(type.element());
         return type.kind().category != 'D'
                 && type.kind() != TypeKind.RECORD
+                && type.kind() != TypeKind.ENUM
                 && !type.kind().isObjectReference();
     }
 

@@ -3,6 +3,7 @@ package io.capstan.sql.type;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
@@ -24,7 +25,8 @@ public final class CommonType {
     }
 
     /// The common type without modifiers, if there is one.
-    public static Optional<SqlType> find(List<SqlType> types) {
+    public static Optional<SqlType> find(List<SqlType> given) {
+        List<SqlType> types = withoutDifferentDomains(given);
         SqlType common = SqlType.UNKNOWN;
         for (SqlType type : types) {
             if (!sameCategory(common, type)) return Optional.empty();
@@ -38,8 +40,9 @@ public final class CommonType {
 
     private static SqlType choose(
             String construct,
-            List<SqlType> types,
+            List<SqlType> given,
             BiFunction<SqlException, Integer, SqlException> locate) {
+        List<SqlType> types = withoutDifferentDomains(given);
         SqlType common = SqlType.UNKNOWN;
         for (int i = 0; i < types.size(); i++) {
             if (!sameCategory(common, types.get(i)))
@@ -52,14 +55,28 @@ public final class CommonType {
                 throw locate.apply(inconvertible(construct, type, common), i);
             if (!type.is(common) || type.typmod() != common.typmod())
                 common = common.withoutTypmod();
-            if (!type.isUnknown() && !type.fields().equals(common.fields()))
+            if (!type.isUnknown()
+                    && (!type.fields().equals(common.fields())
+                            || (common.definition() != null && !type.is(common))))
                 common = common.isArray() ? SqlType.RECORD.array() : SqlType.RECORD;
         }
         return common.isUnknown() ? SqlType.TEXT : common;
     }
 
+    /// A domain stays only if all have it.
+    private static List<SqlType> withoutDifferentDomains(List<SqlType> types) {
+        for (SqlType type : types) {
+            if (!Objects.equals(type.domain(), types.getFirst().domain()))
+                return types.stream().map(SqlType::withoutDomains).toList();
+        }
+        return types;
+    }
+
     private static boolean sameCategory(SqlType a, SqlType b) {
-        return a.isUnknown() || b.isUnknown() || a.category() == b.category();
+        return a.isUnknown()
+                || b.isUnknown()
+                || (a.is(SqlType.RECORD) && b.is(SqlType.RECORD))
+                || a.category() == b.category();
     }
 
     private static SqlType widen(SqlType common, SqlType next) {

@@ -1,11 +1,7 @@
 package io.capstan.sql.type;
 
-import io.capstan.sql.error.SqlException;
-import java.util.OptionalLong;
-
-/// The types of whole rows as `regtype` shows them: under the name of their table or view.
-///
-/// They are not stored. Their oids are computed from the relation's, and lie above all others.
+/// The oids of the types of whole rows. They are computed from the relation's, and lie above all
+/// others. Definitions store them: never change them.
 public final class RowTypes {
     private static final long FIRST_OID = 1L << 31;
 
@@ -14,33 +10,17 @@ public final class RowTypes {
 
     private RowTypes() {}
 
-    /// The oid that `pg_typeof` gives for a value of any type.
-    public static long oidOf(SqlType type) {
-        return type.relationOid() == 0 ? type.oid() : oid(type.relationOid(), type.isArray());
+    public static boolean existsFor(int relationOid) {
+        return relationOid > 0 && relationOid <= MAX_RELATION_OID;
     }
 
-    static String name(long oid, TypeContext context) {
-        if (oid < FIRST_OID) return Long.toString(oid);
-        long relationOid = (oid - FIRST_OID) / 2;
-        String name = context.objectName(TypeKind.REGCLASS, relationOid);
-        if (relationOid == 0 || name.equals(Long.toString(relationOid))) return Long.toString(oid);
-        return oid % 2 == 0 ? name : name + "[]";
+    /// The oid of the array type follows it.
+    public static int oid(int relationOid) {
+        return (int) (FIRST_OID + 2L * relationOid);
     }
 
-    /// Reads `pets` or `pets[]`.
-    static OptionalLong find(String spelling, TypeContext context) {
-        boolean array = spelling.endsWith("[]");
-        String name = array ? spelling.substring(0, spelling.length() - 2) : spelling;
-        try {
-            return OptionalLong.of(oid(context.objectId(TypeKind.REGCLASS, name), array));
-        } catch (SqlException _) {
-            return OptionalLong.empty();
-        }
-    }
-
-    private static long oid(long relationOid, boolean array) {
-        if (relationOid > MAX_RELATION_OID)
-            return (array ? SqlType.RECORD.array() : SqlType.RECORD).oid();
-        return FIRST_OID + 2 * relationOid + (array ? 1 : 0);
+    /// The relation of a row type or of its array type; 0 for any other oid.
+    public static int relationOid(long typeOid) {
+        return typeOid < FIRST_OID ? 0 : (int) ((typeOid - FIRST_OID) / 2);
     }
 }

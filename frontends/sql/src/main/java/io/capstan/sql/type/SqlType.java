@@ -6,13 +6,25 @@ import io.capstan.sql.error.SqlState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The type of a column or an expression. `typmod` is PostgreSQL's encoding of a length or a
 /// precision, and `fields` are those of a record, if they are known. If the record is the whole row
 /// of a table or view, `relationOid` is that relation's, and otherwise 0. [#is] ignores all three.
+///
+/// An enum or a composite type has a `definition`. A domain is its base type with a `domain`, which
+/// [#is] ignores too, so what works for the base type works for the domain. In an array type all of
+/// these describe the elements.
 public record SqlType(
-        TypeKind kind, boolean isArray, int typmod, List<Field> fields, int relationOid) {
+        TypeKind kind,
+        boolean isArray,
+        int typmod,
+        List<Field> fields,
+        int relationOid,
+        @Nullable UserType definition,
+        @Nullable DomainType domain) {
     /// One field of a record.
     public record Field(String name, SqlType type) {}
 
@@ -55,8 +67,11 @@ public record SqlType(
     public static final SqlType VOID = of(TypeKind.VOID);
     public static final SqlType UNKNOWN = of(TypeKind.UNKNOWN);
 
+    private static final SqlType ANY_ENUM = of(TypeKind.ENUM);
+
     private static final List<SqlType> ALL =
             Arrays.stream(TypeKind.values())
+                    .filter(kind -> !kind.isOfUserTypes())
                     .map(SqlType::of)
                     .flatMap(type ->
                             type.kind.hasArrayType()
@@ -73,7 +88,39 @@ public record SqlType(
     }
 
     public static SqlType of(TypeKind kind) {
-        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0);
+        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0, null, null);
+    }
+
+    public static SqlType of(TypeKind kind, UserType definition) {
+        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0, definition, null);
+    }
+
+    public static SqlType of(DomainType domain) {
+        SqlType base = domain.base();
+        return base.hasElements()
+                ? new SqlType(TypeKind.ARRAY_DOMAIN, false, NO_TYPMOD, List.of(), 0, null, domain)
+                : new SqlType(
+                        base.kind,
+                        false,
+                        NO_TYPMOD,
+                        base.fields,
+                        base.relationOid,
+                        base.definition,
+                        domain);
+    }
+
+    public static SqlType composite(CompositeType definition, int relationOid, List<Field> fields) {
+        return new SqlType(
+                TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid, definition, null);
+    }
+
+    /// What a stored definition has in the place of a user's type, until its catalog is complete.
+    /// Its values are their stored bytes.
+    public static SqlType unlinked(int oid) {
+        String name = Integer.toUnsignedString(oid);
+        return of(
+                TypeKind.BYTEA,
+                new UserType.Opaque(new UserType.Identity(oid, 0, "public", name, name)));
     }
 
     public static SqlType record(List<Field> fields) {
@@ -81,7 +128,7 @@ public record SqlType(
     }
 
     public static SqlType rowOf(int relationOid, List<Field> fields) {
-        return new SqlType(TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid);
+        return new SqlType(TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid, null, null);
     }
 
     public static List<SqlType> all() {
@@ -92,15 +139,70 @@ public record SqlType(
         for (SqlType type : ALL) {
             if (type.oid() == oid) return Optional.of(type);
         }
-        return Optional.empty();
+        return Stream.of(ANY_ENUM, ANY_ENUM.array()).filter(type -> type.oid() == oid).findFirst();
     }
 
+    /// Every composite type is `record`, but not the other way round.
     public boolean is(SqlType other) {
-        return kind == other.kind && isArray == other.isArray;
+        if (kind != other.kind || isArray != other.isArray) return false;
+        if (kind == TypeKind.ARRAY_DOMAIN)
+            return element().is(other.element()) && scalar().element().is(other.scalar().element());
+        return other.definition == null || other.definition.equals(definition);
+    }
+
+    /// The domain, enum or composite type that this is, or is the array of.
+    public @Nullable UserType userType() {
+        return domain != null ? domain : definition;
+    }
+
+    public boolean isDomain() {
+        return domain != null && !isArray;
+    }
+
+    public boolean isEnum() {
+        return kind == TypeKind.ENUM && !isArray;
+    }
+
+    /// The type below all domains, with its modifiers. An array of a domain is its own.
+    public SqlType base() {
+        return domain == null || isArray ? this : domain.base().base();
+    }
+
+    /// Like [#base], but also for the elements of an array, unless these are arrays.
+    public SqlType withoutDomains() {
+        if (domain == null) return this;
+        if (!isArray) return base().withoutDomains();
+        return kind == TypeKind.ARRAY_DOMAIN ? this : element().base().array();
+    }
+
+    /// The built-in type that stores and compares its values alike, for readers without a catalog.
+    /// A composite value is just its stored bytes to them.
+    public SqlType withoutDefinition() {
+        SqlType base = withoutDomains();
+        if (base.kind == TypeKind.ARRAY_DOMAIN || base.definition instanceof CompositeType)
+            return BYTEA;
+        return base.definition == null
+                ? base
+                : new SqlType(base.kind, base.isArray, base.typmod, List.of(), 0, null, null);
+    }
+
+    /// Whether this type, or one that it is made of, passes the test.
+    public boolean contains(Predicate<SqlType> test) {
+        if (test.test(this)) return true;
+        if (isArray) return element().contains(test);
+        if (domain != null) return domain.base().contains(test);
+        return fields.stream().anyMatch(field -> field.type().contains(test));
     }
 
     public int oid() {
+        UserType user = userType();
+        if (user != null) return isArray ? user.identity().arrayOid() : user.identity().oid();
         return isArray ? kind.arrayOid : kind.oid;
+    }
+
+    /// The oids of [RowTypes] do not fit a positive `int`.
+    public long unsignedOid() {
+        return Integer.toUnsignedLong(oid());
     }
 
     /// `pg_type.typlen`: the size in bytes, or a negative number if it varies.
@@ -110,21 +212,28 @@ public record SqlType(
 
     /// `pg_type.typname`, such as `_int4`.
     public String name() {
-        return isArray ? "_" + kind.typeName : kind.typeName;
+        UserType user = userType();
+        String name = user == null ? kind.typeName : user.identity().name();
+        return isArray ? Texts.truncateToName("_" + name) : name;
     }
 
     /// The name in messages, such as `integer[]`.
     public String displayName() {
-        return isArray ? kind.displayName + "[]" : kind.displayName;
+        UserType user = userType();
+        String name = user == null ? kind.displayName : user.identity().displayName();
+        return isArray ? name + "[]" : name;
     }
 
-    /// The name with its modifiers, such as `numeric(10,2)`.
+    /// The name with its modifiers, such as `numeric(10,2)`. A user's type has its schema.
     public String format() {
-        return Typmods.format(kind, typmod) + (isArray ? "[]" : "");
+        UserType user = userType();
+        return (user == null ? Typmods.format(kind, typmod) : user.identity().qualifiedName())
+                + (isArray ? "[]" : "");
     }
 
     /// `pg_type.typcategory`. Only types of one category have a common type.
     public char category() {
+        if (kind == TypeKind.RECORD && definition != null) return isArray ? 'A' : 'C';
         return isArray && kind != TypeKind.RECORD ? 'A' : kind.category;
     }
 
@@ -136,7 +245,14 @@ public record SqlType(
 
     /// The array of this type. An array type covers any number of dimensions, so it is its own.
     public SqlType array() {
-        return new SqlType(kind, true, typmod, fields, relationOid);
+        return new SqlType(kind, true, typmod, fields, relationOid, definition, domain);
+    }
+
+    /// The reverse of [#array].
+    public SqlType scalar() {
+        return isArray
+                ? new SqlType(kind, false, typmod, fields, relationOid, definition, domain)
+                : this;
     }
 
     public boolean hasElements() {
@@ -144,7 +260,8 @@ public record SqlType(
     }
 
     public SqlType element() {
-        if (isArray) return new SqlType(kind, false, typmod, fields, relationOid);
+        if (isArray) return scalar();
+        if (kind == TypeKind.ARRAY_DOMAIN) return base().element();
         Invariant.check(hasElements(), "%s has no elements", kind);
         return kind == TypeKind.INT2VECTOR ? INT2 : OID;
     }
@@ -152,7 +269,7 @@ public record SqlType(
     public SqlType withTypmod(int newTypmod) {
         return newTypmod == typmod
                 ? this
-                : new SqlType(kind, isArray, newTypmod, fields, relationOid);
+                : new SqlType(kind, isArray, newTypmod, fields, relationOid, definition, domain);
     }
 
     public SqlType withoutTypmod() {
@@ -174,12 +291,13 @@ public record SqlType(
     /// Whether values can be sorted, grouped and tested for equality.
     public boolean isComparable() {
         if (kind.hasHandler()) return kind.handler().isComparable();
+        if (kind == TypeKind.ARRAY_DOMAIN) return element().isComparable();
         return kind != TypeKind.JSON && kind != TypeKind.VOID;
     }
 
     /// Whether a column can have this type.
     public boolean isStorable() {
-        return kind.category != 'P' && !isUnknown();
+        return (kind.category != 'P' || definition != null) && !isUnknown();
     }
 
     Representation representation() {

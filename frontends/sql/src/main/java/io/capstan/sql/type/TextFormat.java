@@ -59,16 +59,23 @@ public final class TextFormat {
                     objectName(type.kind(), (Long) value, context);
             case INT2VECTOR, OIDVECTOR -> CompositeText.vector((ArrayValue) value);
             case RECORD -> CompositeText.record((RecordValue) value, context);
+            case ENUM ->
+                    type.definition() instanceof EnumType labels
+                            ? labels.format((Bytes) value)
+                            : ((Bytes) value).hex();
+            case ARRAY_DOMAIN -> format(type.base(), value, context);
             default -> type.kind().handler().format(type, value, context);
         };
     }
 
     /// Reads a value and fits it to the type's modifiers as an assignment does.
     public static Object parse(SqlType type, String text, TypeContext context) {
-        return Typmods.apply(type, parseUnfitted(type, text, context), false);
+        return Domains.check(
+                type, Typmods.apply(type, parseUnfitted(type, text, context), false), context);
     }
 
     static Object parseUnfitted(SqlType type, String text, TypeContext context) {
+        if (type.isDomain()) return parseUnfitted(type.base(), text, context);
         ValueLimits.checkLength(text.length());
         if (type.isArray() || type.is(SqlType.JSON) || type.is(SqlType.JSONB))
             context.reserveValue(ValueEstimates.ofParsed(text));
@@ -107,7 +114,13 @@ public final class TextFormat {
             case REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
                     objectId(type.kind(), text, context);
             case INT2VECTOR, OIDVECTOR -> parseElements(type.element(), splitVector(text), context);
-            case RECORD -> throw recordInput();
+            case RECORD -> CompositeValues.parse(type, text, context);
+            case ENUM, ARRAY_DOMAIN -> {
+                if (type.definition() instanceof EnumType labels) yield labels.parse(text);
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot accept a value of type " + type.displayName());
+            }
             default -> type.kind().handler().parse(type, text, context);
         };
     }
@@ -166,7 +179,7 @@ public final class TextFormat {
         if (kind != TypeKind.REGTYPE) return context.objectName(kind, oid);
         return SqlType.byOid(oid)
                 .map(SqlType::displayName)
-                .orElseGet(() -> RowTypes.name(oid, context));
+                .orElseGet(() -> context.objectName(kind, oid));
     }
 
     private static long objectId(TypeKind kind, String name, TypeContext context) {
@@ -175,9 +188,8 @@ public final class TextFormat {
         if (kind != TypeKind.REGTYPE) return context.objectId(kind, name);
         try {
             return TypeNames.parse(name).oid();
-        } catch (SqlException unknown) {
-
-            return RowTypes.find(name, context).orElseThrow(() -> unknown);
+        } catch (SqlException _) {
+            return context.objectId(kind, name);
         }
     }
 

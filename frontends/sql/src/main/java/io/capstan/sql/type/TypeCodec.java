@@ -10,12 +10,14 @@ public enum TypeCodec implements Codec<SqlType> {
     INSTANCE;
 
     public static boolean supports(SqlType type) {
-        return type.kind() != TypeKind.RECORD;
+        TypeKind kind = type.withoutDomains().kind();
+        return kind != TypeKind.RECORD && kind != TypeKind.ARRAY_DOMAIN;
     }
 
     @Override
     public void write(SqlType type, WireWriter out) {
-        out.varint(type.oid()).varint(type.typmod() + 1L);
+        SqlType plain = type.withoutDefinition();
+        out.varint(plain.oid()).varint(plain.typmod() + 1L);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlState;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What conversions of values need from the session.
 public interface TypeContext {
@@ -55,6 +56,9 @@ public interface TypeContext {
 
     /// The reverse of [#objectName]. Throws if there is no such object.
     long objectId(TypeKind kind, String name);
+
+    /// Throws unless the value meets the constraints of the domain, and of those below it.
+    default void checkDomain(SqlType domain, @Nullable Object value) {}
 
     /// Throws if the statement was cancelled or has passed its deadline.
     void checkInterrupt();

@@ -65,7 +65,13 @@ public enum TypeKind {
     RECORD(2249, 2287, "record", -1, 'P', Representation.RECORD),
     VOID(2278, 0, "void", 4, 'P', Representation.STRING),
     TRIGGER(2279, 0, "trigger", 4, 'P', Representation.STRING),
-    UNKNOWN(705, 0, "unknown", -2, 'X', Representation.STRING);
+    UNKNOWN(705, 0, "unknown", -2, 'X', Representation.STRING),
+
+    /// Any enum. Only shards and statistics use these oids, for values without their labels.
+    ENUM(3500, 3499, "anyenum", 4, 'E', Representation.BYTES),
+
+    /// Any domain over an array. It is no array type itself, because there are arrays of it.
+    ARRAY_DOMAIN(2277, 2276, "anyarray", -1, 'A', Representation.ARRAY);
 
     final int oid;
 
@@ -126,6 +132,11 @@ public enum TypeKind {
     @SuppressWarnings("unchecked") // Callers pass only values of this type.
     public TypeHandler<Object> handler() {
         return (TypeHandler<Object>) Objects.requireNonNull(handler, typeName);
+    }
+
+    /// Whether the catalog defines the types of this kind.
+    boolean isOfUserTypes() {
+        return this == ENUM || this == ARRAY_DOMAIN;
     }
 
     public boolean hasArrayType() {

@@ -79,6 +79,10 @@ final class Typmods {
 
     /// Rounds or pads the value. Only an explicit cast may cut characters off.
     static Object apply(SqlType type, Object value, boolean explicit) {
+        if (type.domain() != null)
+            return type.isArray()
+                    ? ((ArrayValue) value).map(element -> apply(type.element(), element, explicit))
+                    : apply(type.base(), value, explicit);
         int typmod = type.typmod();
         if (typmod < 0) return value;
         if (type.isArray())

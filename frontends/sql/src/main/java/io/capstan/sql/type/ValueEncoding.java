@@ -90,7 +90,7 @@ public final class ValueEncoding {
                             .take();
             case HANDLED -> TypeHandlers.store(type, value);
             case ARRAY -> encodeArray(type.element(), (ArrayValue) value);
-            case RECORD -> throw new IllegalArgumentException("records are not stored");
+            case RECORD -> CompositeValues.encode(type, (RecordValue) value);
         };
     }
 
@@ -108,7 +108,7 @@ public final class ValueEncoding {
             case JSON -> decodeJson(new WireReader(content));
             case HANDLED -> TypeHandlers.load(type, content);
             case ARRAY -> decodeArray(type.element(), new WireReader(content));
-            case RECORD -> throw new IllegalArgumentException("records are not stored");
+            case RECORD -> CompositeValues.decode(type, new WireReader(content));
         };
     }
 

@@ -111,6 +111,7 @@ public final class Values {
             case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
             case BigDecimal number -> sizeOf(number);
             case Json json -> json.sizeBytes();
+            case UnreadValue unread -> sizeBytes(unread.bytes(), depth);
             case ArrayValue array -> sizeOfAll(array.elements(), depth + 1);
             case RecordValue row -> sizeOfAll(row.values(), depth + 1);
             default -> TypeHandlers.sizeBytes(value, OBJECT_BYTES);

@@ -1,6 +1,7 @@
 package io.capstan.sql.differential;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.TestDatabase;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,6 +14,12 @@ sealed interface Answer {
 
     /// A column of a result.
     record Column(String name, int typeOid, int typmod) {
+        /// Each database chooses the oids of the user's types itself, so all of them count as one.
+        public Column {
+            if (Integer.toUnsignedLong(typeOid) > SqlCatalog.FIRST_USER_OID)
+                typeOid = SqlCatalog.FIRST_USER_OID;
+        }
+
         @Override
         public String toString() {
             return name + ":" + typeOid + (typmod < 0 ? "" : "/" + typmod);

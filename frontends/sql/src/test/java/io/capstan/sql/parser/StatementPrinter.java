@@ -148,6 +148,19 @@ final class StatementPrinter {
                                     + flag(function.withOrdinality(), " with ordinality");
                     case FromItem.Join join -> "(" + join(join) + ")";
                 };
+        if (item instanceof FromItem.Function function && !function.definitions().isEmpty())
+            return source
+                    + " as "
+                    + (item.alias() == null ? "" : Identifiers.quote(item.alias().name()))
+                    + " ("
+                    + list(
+                            "",
+                            function.definitions(),
+                            column ->
+                                    Identifiers.quote(column.name())
+                                            + " "
+                                            + ExprPrinter.type(column.type()))
+                    + ")";
         return source
                 + clause(
                         " as ",
@@ -251,15 +264,27 @@ final class StatementPrinter {
 
     private static String assignment(Dml.Assignment assignment) {
         List<Name> names = assignment.columns();
-        return (names.size() == 1 ? Identifiers.quote(names.getFirst().value()) : targets(names))
-                + assignment.subscripts().stream()
-                        .map(at -> "[" + ExprPrinter.print(at) + "]")
-                        .collect(Collectors.joining())
+        return (names.size() == 1 ? target(names.getFirst()) : targets(names))
                 + clause(" = ", assignment.value());
     }
 
     private static String targets(List<Name> names) {
-        return columns("", names.stream().map(Name::value).toList());
+        return names.isEmpty() ? "" : " (" + list("", names, StatementPrinter::target) + ")";
+    }
+
+    private static String target(Name name) {
+        return Identifiers.quote(name.value())
+                + name.path().stream().map(StatementPrinter::step).collect(Collectors.joining());
+    }
+
+    private static String step(Expr step) {
+        return switch (step) {
+            case Expr.Subscript at -> "[" + ExprPrinter.print(at.index()) + "]";
+            case Expr.Slice at -> "[" + clause("", at.lower()) + ":" + clause("", at.upper()) + "]";
+            case Expr.FieldAccess(_, String field, _) when field != null ->
+                    "." + Identifiers.quote(field);
+            default -> ".*";
+        };
     }
 
     private static String columns(String keyword, List<String> names) {

@@ -10,11 +10,8 @@ SELECT regexp_like('a', 'a', 'b') -- 0A000
 SELECT 'a'::bytea LIKE 'a' -- 0A000
 SELECT gcd(4.0, 6) -- 0A000
 SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
-CREATE TABLE t (r int[]); UPDATE t SET r[2:2] = '{1}' -- 0A000
 SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 1) -- 0A000
 SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
-CREATE TABLE r (a int); SELECT NULL::r -- 0A000
-CREATE TABLE IF NOT EXISTS r (a int); CREATE TABLE whole AS SELECT r FROM r -- 0A000
 
 -- Values have lower limits, which protect the heap and the stack.
 SELECT length(repeat('0123456789', 1700000)) -- 54000
@@ -55,7 +52,6 @@ CREATE TABLE d (j jsonb); CREATE UNIQUE INDEX ON d ((j -> 0 -> '1' -> -1)); INSE
 
 -- Corners that no known client uses.
 SELECT '\303'::"char" > 'a'::"char" -- [[f]]
-SELECT '1 '::regtype -- 42704
 SELECT format_type(1186, 5) -- 22023
 SELECT to_char(1, '.') -- [[ ]]
 

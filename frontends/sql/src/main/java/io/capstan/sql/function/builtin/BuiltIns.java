@@ -15,6 +15,7 @@ import io.capstan.sql.function.json.JsonConstruction;
 import io.capstan.sql.function.json.JsonContainment;
 import io.capstan.sql.function.json.JsonEditing;
 import io.capstan.sql.function.jsonpath.PathFunctions;
+import io.capstan.sql.function.json.JsonRecords;
 import io.capstan.sql.function.math.FloatFunctions;
 import io.capstan.sql.function.math.IntegerFunctions;
 import io.capstan.sql.function.math.NumericFunctions;
@@ -37,6 +38,7 @@ public final class BuiltIns {
     private static void register(FunctionRegistry registry) {
         Comparisons.register(registry);
         GeneralFunctions.register(registry);
+        EnumFunctions.register(registry);
         IntegerFunctions.register(registry);
         FloatFunctions.register(registry);
         NumericFunctions.register(registry);
@@ -54,6 +56,7 @@ public final class BuiltIns {
         TemplateFunctions.register(registry);
         JsonAccess.register(registry);
         PathFunctions.register(registry);
+        JsonRecords.register(registry);
         JsonConstruction.register(registry);
         JsonContainment.register(registry);
         JsonEditing.register(registry);

@@ -38,6 +38,7 @@ final class Comparisons {
                     "uuid",
                     "jsonb",
                     "oid",
+                    "anyenum",
                     "anyarray",
                     "record");
 

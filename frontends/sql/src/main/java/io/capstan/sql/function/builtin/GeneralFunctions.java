@@ -3,8 +3,8 @@ package io.capstan.sql.function.builtin;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionRegistry;
-import io.capstan.sql.type.RowTypes;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ final class GeneralFunctions {
 
     static void register(FunctionRegistry registry) {
         FunctionRegistry withNulls = registry.acceptingNulls();
-        withNulls.stable().scalar("pg_typeof(any) regtype", a -> RowTypes.oidOf(a.type(0)));
+        withNulls.stable().scalar("pg_typeof(any) regtype", a -> a.type(0).unsignedOid());
         withNulls.stable().scalar("format_type(oid, int4) text", GeneralFunctions::formatType);
         withNulls.scalar("num_nulls(any...) int4", GeneralFunctions::countNulls);
         withNulls.scalar("num_nonnulls(any...) int4", a -> a.count() - countNulls(a));
@@ -31,7 +31,12 @@ final class GeneralFunctions {
         if (a.int8(0) == 0) return "-";
         return SqlType.byOid(a.int8(0))
                 .map(type -> a.isNull(1) ? type.displayName() : type.withTypmod(a.int4(1)).format())
-                .orElse("???");
+                .orElseGet(() -> userTypeName(a.int8(0), a.context()));
+    }
+
+    private static String userTypeName(long oid, FunctionContext context) {
+        String name = context.objectName(TypeKind.REGTYPE, oid);
+        return name.equals(Long.toString(oid)) ? "???" : name;
     }
 
     private static long countNulls(Arguments a) {

@@ -112,7 +112,7 @@ public final class JsonAccess {
         return current;
     }
 
-    private static @Nullable String asText(@Nullable Object document) {
+    static @Nullable String asText(@Nullable Object document) {
         if (document == null) return null;
         Json json = tree(document);
         if (json instanceof Json.Null) return null;
@@ -120,31 +120,31 @@ public final class JsonAccess {
         return document instanceof String text ? text : JsonText.format(json);
     }
 
-    private static List<?> items(Object document) {
+    static List<?> items(Object document) {
         if (document instanceof JsonArray array) return array.items();
         if (!isArray(document)) throw wrongType("elements", document);
         return JsonParser.children((String) document).stream().map(Map.Entry::getValue).toList();
     }
 
-    private static Stream<? extends Map.Entry<String, ?>> members(Object document) {
+    static Stream<? extends Map.Entry<String, ?>> members(Object document) {
         if (document instanceof JsonObject object) return object.members().entrySet().stream();
         if (!isObject(document)) throw wrongType("keys", document);
         return JsonParser.children((String) document).stream();
     }
 
-    private static boolean isArray(Object document) {
+    static boolean isArray(Object document) {
         return document instanceof String text
                 ? text.stripLeading().startsWith("[")
                 : document instanceof JsonArray;
     }
 
-    private static boolean isObject(Object document) {
+    static boolean isObject(Object document) {
         return document instanceof String text
                 ? text.stripLeading().startsWith("{")
                 : document instanceof JsonObject;
     }
 
-    private static Json tree(Object document) {
+    static Json tree(Object document) {
         return document instanceof Json json ? json : JsonParser.parse((String) document);
     }
 

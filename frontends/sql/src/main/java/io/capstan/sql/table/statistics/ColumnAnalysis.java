@@ -3,6 +3,7 @@ package io.capstan.sql.table.statistics;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.type.TypeCodec;
 import io.capstan.sql.type.ValueEncoding;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
@@ -46,7 +47,9 @@ final class ColumnAnalysis {
         encoded.clear();
         ValueEncoding.write(encoded, column.type(), value);
         bytes += encoded.size();
-        if (encoded.size() > MAX_VALUE_BYTES || !column.type().isComparable()) wideValues++;
+        if (encoded.size() > MAX_VALUE_BYTES
+                || !column.type().isComparable()
+                || !TypeCodec.supports(column.type())) wideValues++;
         else values.add(value);
     }
 
@@ -60,7 +63,7 @@ final class ColumnAnalysis {
         int fixedBytes = column.type().length();
         return new ColumnStatistics(
                 column.number(),
-                column.type().withoutTypmod(),
+                column.type().withoutDefinition().withoutTypmod(),
                 nulls / sampled,
                 fixedBytes > 0 ? fixedBytes : (int) (bytes / Math.max(1, present)),
                 distinct > GROWING_SHARE * tableRows ? -distinct / tableRows : distinct,

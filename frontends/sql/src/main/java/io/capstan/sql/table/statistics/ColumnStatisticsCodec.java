@@ -20,7 +20,7 @@ final class ColumnStatisticsCodec {
     static Bytes encode(List<ColumnStatistics> columns) {
         WireWriter out = new WireWriter().varint(columns.size());
         for (ColumnStatistics column : columns) {
-            out.varint(column.number()).varint(column.type().oid());
+            out.varint(column.number()).varint(column.type().withoutDefinition().oid());
             write(out, column.nullFraction()).varint(column.averageBytes());
             write(out, column.distinct()).varint(column.commonValues().size());
             for (ColumnStatistics.CommonValue common : column.commonValues()) {

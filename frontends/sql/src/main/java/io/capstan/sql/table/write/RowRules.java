@@ -13,6 +13,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.Domains;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +59,12 @@ public final class RowRules {
     private @Nullable Object defaultValue(int position, @Nullable Object[] row) {
         TableColumn column = columns.get(position);
         return switch (column.defaultValue()) {
-            case ColumnDefault.None _, ColumnDefault.Generated _ -> null;
+            case ColumnDefault.Generated _ -> null;
+            case ColumnDefault.None _ ->
+                    table.defaultOf(position) == null
+                            ? Domains.<@Nullable Object>check(
+                                    column.type(), null, context.functions())
+                            : evaluateDefault(position, row);
             case ColumnDefault.Identity identity -> nextValue(identity.sequenceOid(), column);
             case ColumnDefault.Value value ->
                     value.sequenceOid() == 0
@@ -87,6 +93,9 @@ public final class RowRules {
 
     void validate(@Nullable Object[] row) {
         for (int i = 0; i < columns.size(); i++) {
+            // No cast has seen a NULL that COPY or SET NULL has put there.
+            if (row[i] == null && columns.get(i).type().isDomain())
+                context.functions().checkDomain(columns.get(i).type(), null);
             if (row[i] == null && columns.get(i).notNull())
                 throw violations().nullValue(columns.get(i), row);
         }

@@ -11,6 +11,7 @@ import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
@@ -95,10 +96,19 @@ public final class WritableTable {
                         .toList();
     }
 
-    private static @Nullable RowExpression bindDefault(
-            RowScope scope, TableColumn column, Column target) {
+    private @Nullable RowExpression bindDefault(RowScope scope, TableColumn column, Column target) {
         return switch (column.defaultValue()) {
-            case ColumnDefault.None _, ColumnDefault.Identity _ -> null;
+            case ColumnDefault.Identity _ -> null;
+            case ColumnDefault.None _ ->
+                    names.catalog()
+                            .object(DomainDefinition.class, column.type().oid())
+                            .map(DomainDefinition::defaultValue)
+                            .map(value ->
+                                    scope.assignment(
+                                            Parser.parseExpression(value.sql()),
+                                            target,
+                                            Clause.COLUMN_DEFAULT))
+                            .orElse(null);
             case ColumnDefault.Value value ->
                     value.sequenceOid() != 0
                             ? null

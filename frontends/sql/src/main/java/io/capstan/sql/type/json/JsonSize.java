@@ -5,8 +5,8 @@ import io.capstan.sql.error.SqlState;
 import java.util.Collection;
 
 /// The depth and estimated heap of an array or an object, which are always within the limits.
-record JsonSize(int depth, long bytes) {
-    JsonSize {
+public record JsonSize(int depth, long bytes) {
+    public JsonSize {
         check(depth, bytes);
     }
 
@@ -21,7 +21,7 @@ record JsonSize(int depth, long bytes) {
         return new JsonSize(depth + 1, bytes);
     }
 
-    static void check(int depth, long bytes) {
+    public static void check(int depth, long bytes) {
         if (depth > Json.MAX_DEPTH)
             throw new SqlException(
                     SqlState.STATEMENT_TOO_COMPLEX,

@@ -1,0 +1,73 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// Where the text of a statement names the user's types, and where it has literals of them. A view
+/// depends on these types, and its text changes at these places when they or their labels are
+/// renamed.
+public final class TypeUses {
+    /// A type's name at a position of the text.
+    public record Named(QualifiedName name, SqlType type) {}
+
+    /// A string that was read as a value of a user's type.
+    public record Literal(int position, Object value, SqlType type) {}
+
+    private final List<Named> names = new ArrayList<>();
+    private final List<Literal> literals = new ArrayList<>();
+    private final Map<Integer, SqlType> rows = new TreeMap<>();
+    private boolean any;
+
+    /// How many views enclose what is being bound. Their texts are not the statement's.
+    private int viewDepth;
+
+    TypeUses() {}
+
+    void noteName(QualifiedName name, SqlType type) {
+        if (type.userType() == null) return;
+        any = true;
+        if (viewDepth == 0) names.add(new Named(name, type));
+    }
+
+    void noteRow(int position, SqlType type) {
+        if (viewDepth == 0) rows.put(position, type);
+    }
+
+    /// The composite types that row constructors become, by the position of these.
+    public Map<Integer, SqlType> rows() {
+        return Collections.unmodifiableMap(rows);
+    }
+
+    void noteLiteral(int position, Object value, SqlType type) {
+        if (type.userType() != null && viewDepth == 0)
+            literals.add(new Literal(position, value, type));
+    }
+
+    <T> T insideView(Supplier<T> binding) {
+        viewDepth++;
+        try {
+            return binding.get();
+        } finally {
+            viewDepth--;
+        }
+    }
+
+    /// Whether the result depends on the catalog even if the statement reads no relation.
+    boolean any() {
+        return any;
+    }
+
+    public List<Named> names() {
+        return List.copyOf(names);
+    }
+
+    public List<Literal> literals() {
+        return List.copyOf(literals);
+    }
+}

@@ -1,0 +1,193 @@
+package io.capstan.sql.schema;
+
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.relation.UserTypes;
+import io.capstan.sql.type.CompositeType;
+import io.capstan.sql.type.DomainType;
+import io.capstan.sql.type.EnumType;
+import io.capstan.sql.type.RowTypes;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.UserType;
+import io.capstan.sql.type.ValueEncoding;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The types that one catalog defines: those of its [TypeDefinition]s, and the row types of its
+/// tables and views.
+///
+/// An entry stores only the oid of such a type. In memory its [SqlType] has the name, labels and
+/// fields, so that reading a value needs no catalog. Each new catalog therefore links its entries:
+/// it replaces every such type in them by its own version. It changes nothing after that.
+public final class CatalogTypes {
+    private final Map<Integer, CatalogEntry> entries;
+
+    /// By their own oid and by that of their array type.
+    private final Map<Integer, TypeDefinition> definitions = new LinkedHashMap<>();
+
+    private final Map<Integer, SqlType> types = new LinkedHashMap<>();
+
+    /// The entries whose linking has begun. It ends a cycle, which a statement then refuses.
+    private final Set<Integer> visited = new TreeSet<>();
+
+    /// Links the entries in place.
+    CatalogTypes(Map<Integer, CatalogEntry> entries) {
+        this.entries = entries;
+        List<Integer> unlinked = new ArrayList<>();
+        for (CatalogEntry entry : entries.values()) {
+            if (entry instanceof TypeDefinition type) {
+                definitions.put(type.oid(), type);
+                definitions.put(type.arrayOid(), type);
+            }
+            if (entry instanceof SchemaObject || hasUserTypes(columnsOf(entry)))
+                unlinked.add(entry.oid());
+        }
+        unlinked.forEach(this::link);
+    }
+
+    /// The user's type or array type with this oid.
+    public Optional<SqlType> find(long oid) {
+        TypeDefinition definition = definitions.get((int) oid);
+        if (definition != null)
+            return Optional.ofNullable(types.get(definition.oid()))
+                    .map(type -> oid == definition.oid() ? type : type.array());
+        return rowType(entries.get(RowTypes.relationOid(oid)))
+                .map(type -> oid == type.unsignedOid() ? type : type.array());
+    }
+
+    /// This catalog's version of the type, or the type itself if the catalog does not define it.
+    public SqlType current(SqlType type) {
+        return type.userType() == null ? type : find(type.unsignedOid()).orElse(type);
+    }
+
+    public SqlType of(TypeDefinition definition) {
+        return find(definition.oid()).orElseThrow();
+    }
+
+    /// Empty unless the entry is a table or view.
+    public Optional<SqlType> rowType(@Nullable CatalogEntry entry) {
+        if (!(entry instanceof RelationDefinition relation)
+                || entry instanceof SequenceDefinition
+                || !RowTypes.existsFor(entry.oid())) return Optional.empty();
+        int oid = RowTypes.oid(relation.oid());
+        return Optional.of(
+                composite(
+                        identity(oid, oid + 1, relation.schemaOid(), relation.name()),
+                        relation.oid(),
+                        columnsOf(relation)));
+    }
+
+    /// The entry that defines the type, or its elements: a [TypeDefinition], table or view.
+    public Optional<CatalogEntry> entryOf(SqlType type) {
+        return type.userType() == null
+                ? Optional.empty()
+                : Optional.ofNullable(entries.get(entryOid(type)));
+    }
+
+    /// The columns of a table or view, or the attributes of a composite type.
+    public static List<TableColumn> columnsOf(@Nullable CatalogEntry entry) {
+        return switch (entry) {
+            case TableDefinition table -> table.columns();
+            case ViewDefinition view -> view.columns();
+            case CompositeDefinition composite -> composite.attributes();
+            case null, default -> List.of();
+        };
+    }
+
+    /// The value in another version of its type, as if it had been stored and read again.
+    public static @Nullable Object carriedOver(@Nullable Object value, SqlType from, SqlType to) {
+        if (value == null) return null;
+        var out = new WireWriter();
+        ValueEncoding.write(out, from, value);
+        return ValueEncoding.read(new WireReader(out.take()), to);
+    }
+
+    private static boolean hasUserTypes(List<TableColumn> columns) {
+        for (TableColumn column : columns) {
+            if (column.type().userType() != null) return true;
+        }
+        return false;
+    }
+
+    private int entryOid(SqlType type) {
+        TypeDefinition definition = definitions.get(type.oid());
+        return definition == null ? RowTypes.relationOid(type.unsignedOid()) : definition.oid();
+    }
+
+    private void link(int oid) {
+        CatalogEntry entry = entries.get(oid);
+        if (entry == null || !visited.add(oid)) return;
+        CatalogEntry linked =
+                switch (entry) {
+                    case TableDefinition table -> table.withColumns(linked(table.columns()));
+                    case ViewDefinition view ->
+                            linked(view.columns()).stream()
+                                    .reduce(view, ViewDefinition::with, (first, _) -> first);
+                    case CompositeDefinition composite ->
+                            composite.with(linked(composite.attributes()));
+                    case DomainDefinition domain -> domain.withBase(linked(domain.base()));
+                    case SchemaObject object -> object.mapTypes(this::linked);
+                    default -> entry;
+                };
+        entries.put(oid, linked);
+        if (linked instanceof TypeDefinition definition) types.put(oid, build(definition));
+    }
+
+    private List<TableColumn> linked(List<TableColumn> columns) {
+        return columns.stream()
+                .map(column -> column.type().userType() == null ? column : linked(column))
+                .toList();
+    }
+
+    private TableColumn linked(TableColumn column) {
+        SqlType type = linked(column.type());
+        return column.withType(type)
+                .withMissingValue(carriedOver(column.missingValue(), column.type(), type));
+    }
+
+    private SqlType linked(SqlType type) {
+        if (type.userType() != null) link(entryOid(type));
+        return current(type);
+    }
+
+    private SqlType build(TypeDefinition definition) {
+        UserType.Identity identity =
+                identity(
+                        definition.oid(),
+                        definition.arrayOid(),
+                        definition.schemaOid(),
+                        definition.name());
+        return switch (definition) {
+            case EnumDefinition labels ->
+                    SqlType.of(TypeKind.ENUM, new EnumType(identity, labels.labels()));
+            case DomainDefinition domain -> SqlType.of(new DomainType(identity, domain.base()));
+            case CompositeDefinition composite -> composite(identity, 0, composite.attributes());
+        };
+    }
+
+    private static SqlType composite(
+            UserType.Identity identity, int relationOid, List<TableColumn> columns) {
+        return SqlType.composite(
+                new CompositeType(identity, columns.stream().map(TableColumn::number).toList()),
+                relationOid,
+                columns.stream()
+                        .map(column -> new SqlType.Field(column.name(), column.type()))
+                        .toList());
+    }
+
+    /// DROP SCHEMA may remove the schema before what is in it.
+    private UserType.Identity identity(int oid, int arrayOid, int schemaOid, String name) {
+        return UserTypes.identity(
+                oid,
+                arrayOid,
+                entries.get(schemaOid) instanceof SchemaDefinition schema ? schema.name() : "",
+                name);
+    }
+}

@@ -1,0 +1,20 @@
+package io.capstan.sql.schema;
+
+import io.capstan.sql.syntax.SchemaObjectKind;
+import java.util.List;
+
+/// A type that CREATE TYPE or CREATE DOMAIN has made. [CatalogTypes] turns it into a [SqlType].
+public sealed interface TypeDefinition extends SchemaObject
+        permits EnumDefinition, DomainDefinition, CompositeDefinition {
+    int arrayOid();
+
+    @Override
+    default SchemaObjectKind kind() {
+        return SchemaObjectKind.TYPE;
+    }
+
+    @Override
+    default List<Integer> partOids() {
+        return List.of(arrayOid());
+    }
+}
