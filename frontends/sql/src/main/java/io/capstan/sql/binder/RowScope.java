@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
@@ -58,6 +59,28 @@ public final class RowScope {
     public RowScope and(String alias, TargetRelation target) {
         List<SlotValue> values = state.newColumns(alias, target.base().columns());
         VisibleNames added = new TargetBinder(state, outer, target, alias).see(values).names();
+        BitSet all = slots.toSet();
+        values.forEach(value -> all.set(value.slot()));
+        return new RowScope(state, outer, names.concat(added), SlotList.of(all));
+    }
+
+    /// This scope with a row whose columns keep their `alias` in the text of an expression, as
+    /// `new.a` does.
+    public RowScope andQualified(String alias, Relation relation) {
+        List<SlotValue> values =
+                state.newColumns(alias, relation.columns()).stream()
+                        .map(value ->
+                                new SlotValue(
+                                        value.slot(),
+                                        value.type(),
+                                        null,
+                                        alias + "." + Identifiers.quote(value.name()),
+                                        value.position()))
+                        .toList();
+        VisibleNames added =
+                new TargetBinder(state, outer, new TargetRelation(relation, List.of()), alias)
+                        .see(values)
+                        .names();
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
         return new RowScope(state, outer, names.concat(added), SlotList.of(all));

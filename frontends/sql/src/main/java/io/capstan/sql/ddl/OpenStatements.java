@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.AccessDdl;
+import io.capstan.sql.syntax.CreateTrigger;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
@@ -23,6 +24,7 @@ final class OpenStatements {
             case RoutineDdl routine -> new Routines(edit).run(routine);
 
             // Triggers and views
+            case CreateTrigger create -> new TriggerCreation(edit, create).run();
 
             // Tables
             case TuningDdl.Cluster cluster -> new Tuning(edit).cluster(cluster);

@@ -46,6 +46,7 @@ final class StorageUpdate {
 
     void run() {
         new InheritedParts(edit).passOnChanges(before);
+        new TriggerUpkeep(edit, before).run();
         ForeignKeyIndexes.update(edit);
         new DirectoryTables(edit).update(before);
         context.transaction().lockChangedTables();

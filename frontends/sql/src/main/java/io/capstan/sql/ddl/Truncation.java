@@ -9,6 +9,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.write.TruncateTriggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,13 +18,26 @@ import java.util.stream.Stream;
 /// time for any number of rows.
 record Truncation(SchemaEdit edit) {
     void run(Ddl.Truncate truncate) {
-        for (TableDefinition table : withChildren(truncate)) {
-            edit.requireNoDeferredChecks(table, "TRUNCATE");
+        List<TableDefinition> tables = withChildren(truncate);
+        tables.forEach(table -> edit.requireNoDeferredChecks(table, "TRUNCATE"));
+        var triggers = new TruncateTriggers(tables, edit.context());
+        if (!triggers.isEmpty()) {
+            // This checks the rights, and ends an attempt without the catalog's lock, before a
+            // trigger fires.
+            tables.forEach(edit::put);
+            triggers.fireBefore();
+        }
+        for (TableDefinition named : tables) {
+            TableDefinition table = edit.table(named.oid());
             edit.put(edit.withNewStorage(table));
             if (!truncate.restartIdentity()) continue;
             for (SequenceDefinition sequence : edit.catalog().sequencesOf(table.oid()))
                 edit.put(sequence.restarted(edit.newId(), sequence.options().start()));
         }
+        edit.markStorageCurrent();
+        if (triggers.isEmpty()) return;
+        new StorageUpdate(edit).run();
+        triggers.fireAfter();
         edit.markStorageCurrent();
     }
 

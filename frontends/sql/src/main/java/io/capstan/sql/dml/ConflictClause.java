@@ -98,7 +98,16 @@ final class ConflictClause {
             this.updates = updates;
         }
 
+        /// The triggers of one row must see the outcome of the one before.
         void insert(List<@Nullable Object[]> batch, AffectedRows affected) {
+            if (!inserts.hasTriggers()) insertPrepared(batch, affected);
+            else
+                for (RowChange change : RowChange.inserting(batch))
+                    if (inserts.prepare(change))
+                        insertPrepared(List.<@Nullable Object[]>of(change.result()), affected);
+        }
+
+        private void insertPrepared(List<@Nullable Object[]> batch, AffectedRows affected) {
             for (@Nullable Object[] row : batch)
                 updated.policies().requireWritable(WriteOperation.INSERT, row, execution);
             TableWriter writer = inserts.writer();

@@ -11,6 +11,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
@@ -20,6 +21,7 @@ import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.TableChanges;
+import io.capstan.sql.table.write.ViewChanges;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
@@ -36,14 +38,17 @@ final class Destination {
     private final @Nullable WritableTable table;
     private final ViewRules views;
     private final PolicyChecks policies;
+    private final ViewChanges.@Nullable Triggers insteadOf;
 
     private Destination(
             WriteOperation operation,
             TargetRelation relation,
             @Nullable WritableTable table,
             ViewRules views,
-            PolicyChecks policies) {
-        this.policies = policies;
+PolicyChecks policies,
+            ViewChanges.@Nullable Triggers insteadOf) {
+        this.insteadOf = insteadOf;
+this.policies = policies;
         this.operation = operation;
         this.relation = relation;
         this.table = table;
@@ -60,6 +65,16 @@ final class Destination {
         List<UpdatableView> levels = new ArrayList<>();
         while (found instanceof ViewDefinition view) {
             var seen = (View) (levels.isEmpty() ? names.relation(view) : levels.getLast().below());
+            if (TriggerDefinition.replaces(names.catalog(), view.oid(), operation)) {
+                binder.noteVolatileRoutine();
+                var relation = new TargetRelation(seen, List.copyOf(levels), List.of());
+                return new Destination(
+                        operation,
+                        relation,
+                        null,
+                        ViewRules.of(relation, operation, binder, names.catalog()),
+                        PolicyChecks.NONE, new ViewChanges.Triggers(names, view));
+            }
             levels.add(ViewRules.requireUpdatable(seen, operation, names));
             Relation below = levels.getLast().below();
             found =
@@ -75,19 +90,19 @@ final class Destination {
         boolean only = levels.isEmpty() ? name.only() : levels.getLast().readsOnlyParent();
         if (operation != WriteOperation.INSERT)
             table = only ? table.alone() : table.withDescendants();
-        if (table.runsVolatileRoutines()) binder.noteVolatileRoutine();
+        if (table.runsVolatileRoutines() || table.hasBeforeTriggers()) binder.noteVolatileRoutine();
         var relation = new TargetRelation(table.stored(), List.copyOf(levels), List.of());
         return new Destination(
                 operation,
                 relation,
                 table,
                 ViewRules.of(relation, operation, binder, names.catalog()),
-                PolicyChecks.NONE);
+PolicyChecks.NONE, null);
     }
 
     /// The same table for another action of MERGE or ON CONFLICT.
     Destination forOperation(WriteOperation other) {
-        return new Destination(other, relation, table, views, policies);
+        return new Destination(other, relation, table, views, policies, insteadOf);
     }
 
     /// The same under row-level security, which asks more of a statement that reads its target.
@@ -101,7 +116,7 @@ final class Destination {
                 target,
                 table,
                 views,
-                PolicyChecks.of(statement, target, readsTarget, binder.policies()));
+                PolicyChecks.of(statement, target, readsTarget, binder.policies()), insteadOf);
     }
 
     PolicyChecks policies() {
@@ -157,6 +172,13 @@ final class Destination {
 
     /// Begins the writing of one run. `assigned` has the positions of the columns in SET.
     RowChanges open(Execution execution, List<Integer> assigned) {
+        if (insteadOf != null)
+            return new ViewChanges(
+                    insteadOf,
+                    operation,
+                    (WriteContext) execution.context(),
+                    assigned,
+                    views.checks(execution));
         return new TableChanges(
                 Objects.requireNonNull(table),
                 operation,

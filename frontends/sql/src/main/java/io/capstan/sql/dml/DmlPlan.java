@@ -111,6 +111,9 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
 
     @Override
     default List<@Nullable Object[]> run(Execution execution) {
-        return execute(execution).returned();
+        return ((WriteContext) execution.context())
+                .writes()
+                .asPart(() -> execute(execution))
+                .returned();
     }
 }

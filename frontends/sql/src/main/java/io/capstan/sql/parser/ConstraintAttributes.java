@@ -3,7 +3,9 @@ package io.capstan.sql.parser;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.CreateTrigger;
 import io.capstan.sql.syntax.KeyClauses;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableConstraint;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,12 @@ final class ConstraintAttributes {
 
     AlterAction alter(String constraint) {
         return new AlterAction.AlterConstraint(constraint, canDefer(), isDeferred());
+    }
+
+    CreateTrigger.Constraint ofTrigger(@Nullable QualifiedName referenced) {
+        refuseIf(notValid, "TRIGGER", "NOT VALID");
+        refuseIf(noInherit, "TRIGGER", "NO INHERIT");
+        return new CreateTrigger.Constraint(referenced, canDefer(), isDeferred());
     }
 
     private boolean isDeferred() {

@@ -29,6 +29,7 @@ final class SchemaObjectGrammar {
             case "function", "procedure" -> RoutineGrammar.create(in, orReplace);
 
             // Triggers and views
+            case "trigger", "constraint" -> TriggerGrammar.create(in, orReplace);
 
             // Privileges
             case "policy" -> orReplace ? null : PolicyGrammar.create(in);

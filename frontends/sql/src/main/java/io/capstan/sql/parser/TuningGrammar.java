@@ -20,8 +20,8 @@ final class TuningGrammar {
     }
 
     static @Nullable AlterAction ofTable(Tokens in) {
-        if (in.accept("enable", "trigger")) return triggers(in, true);
-        if (in.accept("disable", "trigger")) return triggers(in, false);
+        AlterAction triggers = TriggerGrammar.switchAction(in);
+        if (triggers != null) return triggers;
         if (in.accept("cluster", "on")) return new AlterAction.ClusterOn(NameGrammar.name(in));
         if (in.accept("set", "without"))
             return in.expectAny("cluster", "oids").equals("oids")
@@ -71,12 +71,5 @@ final class TuningGrammar {
         return options instanceof AlterAction.ResetOptions reset
                 ? new AlterAction.ColumnOptions(column, reset.options(), true)
                 : null;
-    }
-
-    /// A table has no triggers of the user's.
-    private static AlterAction triggers(Tokens in, boolean enabled) {
-        if (in.accept("user")) return NO_EFFECT;
-        return new AlterAction.SwitchTriggers(
-                in.accept("all") ? null : NameGrammar.name(in), enabled);
     }
 }

@@ -18,6 +18,7 @@ final class SchemaObjectCodec {
             case RoutineDefinition.TAG -> RoutineDefinition.read(oid, in);
 
             // 45 to 49: triggers and views
+            case TriggerDefinition.TAG -> TriggerDefinition.read(oid, in);
 
             // 50 to 54: tables
             case StatisticsObject.TAG -> StatisticsObject.read(oid, in);

@@ -437,6 +437,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public boolean isReplica() {
+        return settings().get(Setting.REPLICATION_ROLE).equals("replica");
+    }
+
+    @Override
     public DeferredChecks deferredChecks() {
         return state.deferredChecks();
     }

@@ -57,6 +57,9 @@ final class SessionFunctions {
                                                 ? values(call).searchPath()
                                                 : searchPath(call))));
         registry.scalar("pg_backend_pid() int4", call -> (long) values(call).processId());
+        registry.scalar(
+                "pg_trigger_depth() int4",
+                call -> (long) context(call).deferredChecks().triggers().depth());
     }
 
     private static void registerSettings(FunctionRegistry registry) {

@@ -5,7 +5,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.DeferredChecks;
-import java.util.List;
 import java.util.function.Supplier;
 
 /// Runs a statement in the session's transaction, and repeats it while the client cannot notice.
@@ -124,7 +123,7 @@ final class StatementRunner {
     }
 
     private StatementResult runDeferredChecks() {
-        state.deferredChecks().setMode(List.of(), false, context);
+        state.deferredChecks().runAll(context);
         return StatementResult.of("SET CONSTRAINTS");
     }
 

@@ -8,6 +8,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.syntax.QualifiedName;
@@ -138,6 +139,20 @@ final class TransactionCommands {
                         "constraint \"%s\" is not deferrable",
                         name.name());
             oids.add(oid);
+        }
+        for (TriggerDefinition trigger : catalog.objects(TriggerDefinition.class)) {
+            TriggerDefinition.Constraint constraint = trigger.constraint();
+            if (constraint == null
+                    || !trigger.name().equals(name.name())
+                    || !schemas.contains(
+                            catalog.schema(catalog.table(trigger.relationOid()).schemaOid())
+                                    .name())) continue;
+            if (deferred && !constraint.deferrable())
+                throw SqlErrors.of(
+                        SqlState.WRONG_OBJECT_TYPE,
+                        "constraint \"%s\" is not deferrable",
+                        name.name());
+            oids.add(constraint.oid());
         }
         if (oids.isEmpty())
             throw SqlErrors.of(

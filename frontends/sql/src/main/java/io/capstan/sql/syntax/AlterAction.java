@@ -84,8 +84,12 @@ public sealed interface AlterAction {
     /// `RESET (options)`.
     record ResetOptions(List<Option> options) implements AlterAction {}
 
-    /// ENABLE TRIGGER or DISABLE TRIGGER; null for ALL.
-    record SwitchTriggers(@Nullable String name, boolean enabled) implements AlterAction {}
+    /// ENABLE TRIGGER or DISABLE TRIGGER.
+    ///
+    /// @param name null for ALL and USER
+    /// @param firing `origin`, `replica`, `always` or `disabled`
+    record SwitchTriggers(@Nullable String name, boolean includesForeignKeys, String firing)
+            implements AlterAction {}
 
     /// An action that asks for what holds anyway.
     record WithoutEffect() implements AlterAction {}

@@ -19,6 +19,7 @@ import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.TableTuning;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.system.RelationInfo.Sequence;
 import java.util.ArrayList;
 import java.util.List;
@@ -218,6 +219,7 @@ final class RelationTables {
     /// PostgreSQL enforces foreign keys with triggers, and psql shows the keys only if this is
     /// true.
     static boolean hasTriggers(CatalogObjects objects, RelationInfo relation) {
+        if (!TriggerDefinition.of(objects.catalog(), relation.oid()).isEmpty()) return true;
         return relation instanceof RelationInfo.Table table
                 && (!table.definition().foreignKeys().isEmpty()
                         || !objects.catalog().referencesTo(table.oid()).isEmpty());

@@ -10,6 +10,7 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SequenceDefinition.Options;
 import io.capstan.sql.schema.ViewOptions;
+import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -70,9 +71,18 @@ final class StandardRelationViews {
                                 ViewOptions.of(objects.catalog(), row.oid()).checkOption().name())
                 .lookup("is_updatable", VARCHAR, Updatability::takesRows)
                 .lookup("is_insertable_into", VARCHAR, Updatability::takesRows)
-                .constant("is_trigger_updatable", VARCHAR, false)
-                .constant("is_trigger_deletable", VARCHAR, false)
-                .constant("is_trigger_insertable_into", VARCHAR, false)
+                .lookup(
+                        "is_trigger_updatable",
+                        VARCHAR,
+                        TriggerTables.replaces(WriteOperation.UPDATE)::apply)
+                .lookup(
+                        "is_trigger_deletable",
+                        VARCHAR,
+                        TriggerTables.replaces(WriteOperation.DELETE)::apply)
+                .lookup(
+                        "is_trigger_insertable_into",
+                        VARCHAR,
+                        TriggerTables.replaces(WriteOperation.INSERT)::apply)
                 .build();
     }
 

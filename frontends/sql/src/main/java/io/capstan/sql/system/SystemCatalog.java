@@ -37,6 +37,7 @@ public final class SystemCatalog {
 
         // Triggers and views
         all.add(DisabledTrigger.pgTrigger());
+        all.addAll(TriggerTables.all());
 
         // Tables
         all.addAll(ConstraintTables.all());
@@ -81,6 +82,8 @@ public final class SystemCatalog {
         all.add(new AddedRows("pg_proc", RoutineTables::pgProc));
 
         // Triggers and views
+        all.add(new AddedRows("pg_trigger", TriggerTables::pgTrigger));
+        all.add(new AddedRows("pg_constraint", TriggerTables::pgConstraint));
 
         // Tables
 

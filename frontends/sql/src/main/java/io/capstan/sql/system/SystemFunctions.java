@@ -55,7 +55,8 @@ public final class SystemFunctions {
                                 .map(printer(objects, a, 1)::constraint)
                                 .or(() ->
                                         UserTypeTables.checkDefinition(
-                                                printer(objects, a, 1), a.int8(0))));
+                                                printer(objects, a, 1), a.int8(0)))
+                                .or(() -> TriggerTables.constraintSql(objects, a.int8(0))));
         add(
                 "pg_get_statisticsobjdef(oid) text",
                 (objects, a) ->
@@ -120,7 +121,11 @@ public final class SystemFunctions {
                                 .flatMap(routine -> routine.defaultAt(a.int4(1))));
         add(
                 "pg_get_triggerdef(oid, bool?) text",
-                (objects, a) -> DisabledTrigger.find(objects, a.int8(0)).map(DisabledTrigger::sql));
+                (objects, a) ->
+                        TriggerTables.definitionSql(objects, a.int8(0), a.has(1) && a.bool(1))
+                                .or(() ->
+                                        DisabledTrigger.find(objects, a.int8(0))
+                                                .map(DisabledTrigger::sql)));
         add(
                 "pg_get_ruledef(oid, bool?) text",
                 (objects, a) ->

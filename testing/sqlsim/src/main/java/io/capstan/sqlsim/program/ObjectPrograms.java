@@ -11,12 +11,15 @@ public final class ObjectPrograms {
         ROW_CHANGED_PARTITION,
         PARTITION_ATTACHED,
         PARTITION_DETACHED,
-        KEYS_SWAPPED
+        KEYS_SWAPPED,
+        TRIGGER_FIRED,
+        TRIGGER_UNDONE,
+        TRIGGER_REPLACED
     }
 
     private ObjectPrograms() {}
 
     public static List<Program> all() {
-        return List.of(new Parcels(), new Rankings());
+        return List.of(new Parcels(), new Rankings(), new AuditedPrices());
     }
 }

@@ -134,8 +134,8 @@ public enum Setting implements SettingDefinition {
     REPLICATION_ROLE(
             "session_replication_role",
             "origin",
-            fixed("origin"),
-            "Foreign keys are always checked."),
+            oneOf("origin", "replica", "local"),
+            "With replica, foreign keys and ordinary triggers are off. Only administrators can set it."),
     ROLE("role", "none", ANY_TEXT, "The role whose privileges the session has."),
     ROW_SECURITY(
             "row_security", "on", BOOLEAN, "If off, a query fails where a policy would apply."),

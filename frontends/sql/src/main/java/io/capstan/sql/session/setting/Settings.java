@@ -199,7 +199,8 @@ public final class Settings {
 
     /// Otherwise a user could fill the node's log, or stay out of it.
     public void requireRightToSet(String name) {
-        if (name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName())
+        if ((name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName())
+                        || name.equalsIgnoreCase(Setting.REPLICATION_ROLE.sqlName()))
                 && !roles.isSuperuser(parsed().user()))
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,

@@ -3,6 +3,8 @@ package io.capstan.sql.table.write;
 import io.capstan.core.transaction.NumberRanges;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.TriggerDefinition;
+import io.capstan.sql.schema.WriteOperation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +23,10 @@ public final class DeferredChecks {
         private final int count;
         private final Map<Integer, Boolean> modes;
 
+        private final TransactionTriggers.Savepoint triggers;
+
         private Savepoint(DeferredChecks checks) {
+            triggers = checks.triggers.savepoint();
             over = checks.over;
             count = checks.count();
             modes = checks.modes;
@@ -30,6 +35,7 @@ public final class DeferredChecks {
 
     private static final int ALL_CONSTRAINTS = 0;
 
+    private final TransactionTriggers triggers = new TransactionTriggers();
     private @Nullable StatementMemory memory;
     private @Nullable KeyList<KeyCheck.Kind> all;
     private NumberRanges over = NumberRanges.NONE;
@@ -58,6 +64,36 @@ public final class DeferredChecks {
         return modes.getOrDefault(key.oid(), usual);
     }
 
+    public TransactionTriggers triggers() {
+        return triggers;
+    }
+
+    /// Keeps the event for later if its trigger is deferred, and tells whether it did.
+    boolean defer(
+            BoundTrigger trigger,
+            WriteOperation operation,
+            @Nullable Object[] rows,
+            WriteContext context) {
+        if (!isDeferred(trigger.definition())) return false;
+        triggers.defer(trigger, operation, rows, context);
+        return true;
+    }
+
+    private boolean isDeferred(TriggerDefinition trigger) {
+        TriggerDefinition.Constraint constraint = trigger.constraint();
+        return constraint != null
+                && constraint.deferrable()
+                && modes.getOrDefault(
+                        constraint.oid(),
+                        modes.getOrDefault(ALL_CONSTRAINTS, constraint.initiallyDeferred()));
+    }
+
+    /// For the commit. What the triggers do stays deferred until they have all fired.
+    public void runAll(WriteContext context) {
+        triggers.fire(_ -> true, context);
+        setMode(List.of(), false, context);
+    }
+
     private int count() {
         return all == null ? 0 : all.size();
     }
@@ -67,7 +103,7 @@ public final class DeferredChecks {
     }
 
     public boolean isEmpty() {
-        return firstPending() == count();
+        return firstPending() == count() && triggers.isEmpty();
     }
 
     private boolean anyPending(Predicate<KeyCheck.Kind> wanted) {
@@ -79,7 +115,8 @@ public final class DeferredChecks {
     /// Whether a waiting check relies on the present definition of the table.
     public boolean involve(int tableOid) {
         return anyPending(kind ->
-                kind.link().child().oid() == tableOid || kind.link().parent().oid() == tableOid);
+                kind.link().child().oid() == tableOid || kind.link().parent().oid() == tableOid)
+                || triggers.anyPending(trigger -> trigger.relationOid() == tableOid);
     }
 
     /// Sets the mode of these constraints, or of all if none is given, and runs the checks that are
@@ -88,6 +125,7 @@ public final class DeferredChecks {
         modes = constraintOids.isEmpty() ? new TreeMap<>() : new TreeMap<>(modes);
         for (int oid : constraintOids.isEmpty() ? List.of(ALL_CONSTRAINTS) : constraintOids)
             modes.put(oid, deferred);
+        triggers.fire(trigger -> !isDeferred(trigger), context);
         KeyList<KeyCheck.Kind> list = all;
         if (list == null || !anyPending(kind -> !isDeferred(kind.link(), kind.cause()))) return;
         int first = firstPending();
@@ -108,10 +146,12 @@ public final class DeferredChecks {
     public void rollbackTo(Savepoint savepoint) {
         over = savepoint.over.with(savepoint.count, count());
         modes = savepoint.modes;
+        triggers.rollbackTo(savepoint.triggers);
     }
 
     /// The transaction has ended.
     public void close() {
         if (memory != null) memory.close();
+        triggers.close();
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.schema.ForeignKey;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class ForeignKeyChecks {
     private final Set<CheckId> recent = new LinkedHashSet<>();
     private @Nullable KeyList<ActionKind> actions;
     private @Nullable KeyList<KeyCheck.Kind> checks;
+    private int nextAction;
 
     ForeignKeyChecks(WriteContext context) {
         this.context = context;
@@ -30,24 +32,45 @@ final class ForeignKeyChecks {
 
     void rowChanged(WritableTable table, RowChange change) {
         if (change.before() != null) context.rowChanged(table.stored(), change.before());
+        boolean enforces =
+                (!table.enforcedChildren().isEmpty() || !table.enforcedParents().isEmpty())
+                        && !context.isReplica();
         for (TableLink link : table.enforcedChildren())
-            parentChanged(
-                    link,
-                    change.before(),
-                    change.movedAs() != null && link.parent().isPartitioned()
-                            ? change.movedAs()
-                            : change.after());
+            if (enforces)
+                parentChanged(
+                        link,
+                        change.before(),
+                        change.movedAs() != null && link.parent().isPartitioned()
+                                ? change.movedAs()
+                                : change.after());
         for (TableLink link : table.enforcedParents())
-            childChanged(link, change.before(), change.after());
+            if (enforces) childChanged(link, change.before(), change.after());
         for (TableLink link : table.deferrableKeys())
             keyChanged(link, change.before(), change.after());
     }
 
-    void run() {
-        for (int i = 0; actions != null && i < actions.size(); i++)
-            action(actions.kind(i), actions.key(i)).run(context);
+    /// Those that have run are counted too.
+    int actionCount() {
+        return actions == null ? 0 : actions.size();
+    }
+
+    boolean hasActions() {
+        return nextAction < actionCount();
+    }
+
+    void runNextAction() {
+        KeyList<ActionKind> all = Objects.requireNonNull(actions);
+        int index = nextAction++;
+        action(all.kind(index), all.key(index)).run(context);
+    }
+
+    void runActionsBelow(long count) {
+        while (nextAction < count) runNextAction();
+    }
+
+    /// Verifies or defers the keys so far. All actions must have run.
+    void verify() {
         KeyList<KeyCheck.Kind> all = checks;
-        actions = null;
         checks = null;
         recent.clear();
         if (all != null)

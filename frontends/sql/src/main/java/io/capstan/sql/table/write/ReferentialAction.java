@@ -3,9 +3,11 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
-import io.capstan.sql.table.MemberTable;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.type.CastContext;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// CASCADE, SET NULL or SET DEFAULT for the children of one parent row.
@@ -31,43 +34,74 @@ record ReferentialAction(
     void run(WriteContext context) {
         context.functions().checkInterrupt();
         context.transaction().advanceSnapshot();
+        var _ = context.writes().asPart(() -> changeChildren(context));
+        context.writes().flush();
+    }
+
+    /// A partition's rows are written through the table that has declared the key, since they may
+    /// leave the partition and fire that table's triggers.
+    private RowChanges changeChildren(WriteContext context) {
         WritableTable child = context.writable(link.child());
-        TableWriter writer = context.writes().writer(child);
+        TableDefinition declaring = declaringTable(context.names().catalog());
+        WritableTable named =
+                declaring.isPartitioned() ? context.writable(declaring).withDescendants() : child;
+        UnaryOperator<@Nullable Object[]> show =
+                link.child().isPartitioned() || !declaring.isPartitioned()
+                        ? row -> row
+                        : named.stored().tree().member(link.child().oid())::up;
+        boolean deletes = action == ForeignKey.Action.CASCADE && newKey == null;
+        var target =
+                new TableChanges(
+                        named,
+                        deletes ? WriteOperation.DELETE : WriteOperation.UPDATE,
+                        context,
+                        deletes ? List.of() : assigned(declaring),
+                        List.of());
+        RowRules rules = context.writes().writer(child).rules();
         RowStore rows = context.transaction().rows(link.child());
         new KvCursor(rows::scan, link.childEntries(oldKey, KvCursor.MAX_PAGE_ROWS))
                 .forEachPage(entries -> {
                     List<RowChange> changes = new ArrayList<>();
                     for (@Nullable Object[] row :
                             lockChildren(child.stored(), rows, entries, context))
-                        changes.add(change(row, writer.rules(), context.functions()));
-                    if (!moveAll(changes, writer, context)) writer.apply(changes);
-                    writer.endBatch();
+                        changes.add(
+                                new RowChange(
+                                        show.apply(row),
+                                        deletes
+                                                ? null
+                                                : show.apply(
+                                                        changed(row, rules, context.functions()))));
+                    var _ = target.apply(changes);
+                    target.endBatch();
                 });
-        context.writes().flush();
+        return target;
     }
 
-    /// Writes through the topmost partitioned table if a row leaves its partition, and says so.
-    private boolean moveAll(List<RowChange> changes, TableWriter writer, WriteContext context) {
-        if (link.child().traits().of(link.key().oid()).parentOid() == 0
-                || changes.stream()
-                        .allMatch(change ->
-                                change.after() == null
-                                        || writer.rules().fitsPartition(change.after())))
-            return false;
-        WritableTable root =
-                context.writable(context.names().catalog().ancestors(link.child()).getLast())
-                        .withDescendants();
-        MemberTable member = root.stored().tree().member(link.child().oid());
-        context.writes()
-                .writer(root)
-                .apply(
-                        changes.stream()
-                                .map(change ->
-                                        new RowChange(
-                                                member.up(Objects.requireNonNull(change.before())),
-                                                member.up(Objects.requireNonNull(change.after()))))
-                                .toList());
-        return true;
+    private TableDefinition declaringTable(SqlCatalog catalog) {
+        TableDefinition table = link.child();
+        for (int above = table.traits().of(link.key().oid()).parentOid();
+                above != 0;
+                above = table.traits().of(above).parentOid())
+            table = catalog.ancestors(table).getFirst();
+        return table;
+    }
+
+    /// The positions in `table` of the columns that the action sets.
+    private List<Integer> assigned(TableDefinition table) {
+        return link.key().columns().stream()
+                .filter(this::sets)
+                .map(number ->
+                        table.position(
+                                table.column(link.child().column(number).name())
+                                        .orElseThrow()
+                                        .number()))
+                .toList();
+    }
+
+    private boolean sets(int column) {
+        List<Integer> named =
+                newKey == null ? link.child().traits().of(link.key().oid()).columns() : List.of();
+        return named.isEmpty() || named.contains(column);
     }
 
     private List<@Nullable Object[]> lockChildren(
@@ -85,16 +119,13 @@ record ReferentialAction(
         return children;
     }
 
-    private RowChange change(@Nullable Object[] row, RowRules rules, TypeContext types) {
-        if (action == ForeignKey.Action.CASCADE && newKey == null) return new RowChange(row, null);
+    private @Nullable Object[] changed(@Nullable Object[] row, RowRules rules, TypeContext types) {
         @Nullable Object[] changed = row.clone();
-        List<Integer> named =
-                newKey == null ? link.child().traits().of(link.key().oid()).columns() : List.of();
         for (int i = 0; i < oldKey.length; i++)
-            if (named.isEmpty() || named.contains(link.key().columns().get(i)))
+            if (sets(link.key().columns().get(i)))
                 changed[link.child().position(link.key().columns().get(i))] = newValue(i, types);
         rules.complete(changed);
-        return new RowChange(row, changed);
+        return changed;
     }
 
     private @Nullable Object newValue(int part, TypeContext types) {

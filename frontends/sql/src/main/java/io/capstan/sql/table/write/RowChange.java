@@ -14,6 +14,9 @@ public record RowChange(
         @Nullable Object @Nullable [] before,
         @Nullable Object @Nullable [] after,
         @Nullable Object @Nullable [] movedAs) {
+    /// What a statement trigger gets.
+    static final RowChange NONE = new RowChange(null, null);
+
     public RowChange(@Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {
         this(before, after, null);
     }

@@ -46,10 +46,24 @@ public final class RowRules {
 
     /// Replaces every [RowMarkers#DEFAULT] in the row, and computes its generated columns.
     public void complete(@Nullable Object[] row) {
+        applyDefaults(row);
+        generate(row);
+    }
+
+    void applyDefaults(@Nullable Object[] row) {
         for (int i = 0; i < row.length; i++) {
             if (RowMarkers.DEFAULT.equals(row[i]))
                 row[i] = i < columns.size() ? defaultValue(i, row) : context.newRowId();
         }
+    }
+
+    /// BEFORE triggers see no values in generated columns.
+    void clearGenerated(@Nullable Object[] row) {
+        for (int i = 0; i < columns.size(); i++)
+            if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated) row[i] = null;
+    }
+
+    void generate(@Nullable Object[] row) {
         for (int i = 0; i < columns.size(); i++) {
             if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated)
                 row[i] = evaluateDefault(i, row);

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that one statement writes, including its WITH clauses and referential actions.
@@ -17,6 +18,8 @@ public final class StatementWrites {
     private final Map<Integer, TableWriter> trees = new LinkedHashMap<>();
     private final List<TableLoad> loads = new ArrayList<>();
     private final ForeignKeyChecks foreignKeys;
+    private @Nullable StatementTriggers triggers;
+    private @Nullable Runnable heldBack;
     private boolean writesOutsideTransaction;
 
     public StatementWrites(WriteContext context) {
@@ -73,15 +76,43 @@ public final class StatementWrites {
                 table, new RowRules(table, context), buffer, foreignKeys, context.statistics());
     }
 
-    /// Hands the writes to the transaction, and enforces the foreign keys.
+    ForeignKeyChecks foreignKeys() {
+        return foreignKeys;
+    }
+
+    StatementTriggers triggers() {
+        if (triggers == null) triggers = new StatementTriggers(context, foreignKeys);
+        return triggers;
+    }
+
+    /// Runs a part of the statement, at whose end the events of its AFTER STATEMENT triggers are
+    /// queued.
+    public <T> T asPart(Supplier<T> part) {
+        int earlier = triggers == null ? 0 : triggers.openParts();
+        T result = part.get();
+        if (triggers != null) triggers.endPartsAbove(earlier);
+        return result;
+    }
+
+    /// Names what hands the writers the rows that they lack so far, or null.
+    void holdBack(@Nullable Runnable release) {
+        heldBack = release;
+    }
+
+    /// Hands the writes to the transaction, enforces the foreign keys, and fires the AFTER
+    /// triggers.
     public void finish() {
         context.view().endReading();
         flush();
-        foreignKeys.run();
+        while (triggers == null && foreignKeys.hasActions()) foreignKeys.runNextAction();
+        if (triggers != null) triggers.fireAll();
+        foreignKeys.verify();
+        triggers = null;
     }
 
     /// Hands the writes so far to the transaction, for a statement that runs inside this one.
     public void publish() {
+        if (heldBack != null) heldBack.run();
         writers.values().forEach(TableWriter::publish);
     }
 

@@ -13,10 +13,12 @@ public final class TableChanges implements RowChanges {
     private final WriteContext context;
     private final StatementWrites writes;
     private final List<RowCheck> checks;
+    private final @Nullable TriggeredChanges triggered;
     private @Nullable RowRules rules;
     private @Nullable Consumer<List<@Nullable Object[]>> load;
 
-    /// `assigned` has the positions of the columns that an UPDATE names.
+    /// Fires the BEFORE STATEMENT triggers. `assigned` has the positions of the columns that an
+    /// UPDATE names.
     public TableChanges(
             WritableTable table,
             WriteOperation operation,
@@ -27,6 +29,10 @@ public final class TableChanges implements RowChanges {
         this.context = context;
         this.writes = context.writes();
         this.checks = checks;
+        triggered =
+                table.hasTriggers()
+                        ? new TriggeredChanges(table, operation, context, assigned, checks)
+                        : null;
     }
 
     @Override
@@ -36,7 +42,8 @@ public final class TableChanges implements RowChanges {
 
     @Override
     public void complete(@Nullable Object[] row) {
-        rules().complete(row);
+        if (triggered == null || table.stored().hasDescendants()) rules().complete(row);
+        else rules().applyDefaults(row);
     }
 
     private RowRules rules() {
@@ -46,7 +53,7 @@ public final class TableChanges implements RowChanges {
 
     @Override
     public void start(boolean manyInserts) {
-        if (manyInserts) load = writes.inserter(table, true);
+        if (manyInserts && triggered == null) load = writes.inserter(table, true);
         else if (rules == null) rules = writer().rules();
         else writer();
     }
@@ -57,17 +64,26 @@ public final class TableChanges implements RowChanges {
 
     @Override
     public List<@Nullable RowChange> apply(List<RowChange> changes) {
+        if (triggered != null) return triggered.apply(changes);
         write(changes);
         return Collections.<@Nullable RowChange>unmodifiableList(changes);
     }
 
-    /// Fires the BEFORE triggers of one row. Returns what is left of the change, if anything.
-    public @Nullable RowChange prepare(RowChange change) {
-        return change;
+    public boolean hasTriggers() {
+        return triggered != null;
+    }
+
+    /// Fires the BEFORE triggers of a new row, which may change it. False if one has cancelled it.
+    public boolean prepare(RowChange insert) {
+        return triggered == null || triggered.prepare(insert);
     }
 
     /// Carries out changes that are [prepared][#prepare].
     public void write(List<RowChange> changes) {
+        if (triggered != null) {
+            triggered.writePrepared(changes);
+            return;
+        }
         for (RowCheck check : checks) changes.forEach(check::beforeWrite);
         if (load == null) writer().apply(changes);
         else load.accept(changes.stream().map(RowChange::result).toList());

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts, updates and deletes the rows of one table for one statement.
@@ -69,6 +71,23 @@ public sealed class TableWriter permits TreeWriter {
 
     /// Applies changes in order, with at most one round trip. New rows must be complete.
     public void apply(List<RowChange> changes) {
+        store(changes);
+        for (RowChange change : changes) foreignKeys.rowChanged(table, change);
+    }
+
+    /// Passes on what the change means for each table that has the row, unless `triggers` cancel
+    /// it. They may alter the new row in place.
+    boolean split(
+            RowChange change,
+            BiPredicate<WritableTable, RowChange> triggers,
+            BiConsumer<WritableTable, RowChange> parts) {
+        if (!triggers.test(table, change)) return false;
+        parts.accept(table, change);
+        return true;
+    }
+
+    /// Like [#apply], but leaves the foreign keys to the caller.
+    void store(List<RowChange> changes) {
         List<KeyedChange> keyed = new ArrayList<>(changes.size());
         List<Bytes> uniqueKeys = new ArrayList<>();
         for (RowChange change : changes) {
@@ -89,7 +108,6 @@ public sealed class TableWriter permits TreeWriter {
         for (RowChange change : changes)
             if (change.before() != null && change.movedAs() != null)
                 buffer.recordMove(stored.keyOf(change.before()));
-        for (RowChange change : changes) foreignKeys.rowChanged(table, change);
         statistics.rowsChanged(table.definition(), changes.size(), addedRows);
     }
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class TreeWriter extends TableWriter {
     private final WriteContext context;
     private final @Nullable Function<@Nullable Object[], MemberTable> routing;
     private final Map<MemberTable, TableWriter> writers = new LinkedHashMap<>();
+    private final Map<MemberTable, WritableTable> tables = new LinkedHashMap<>();
 
     TreeWriter(
             WritableTable root,
@@ -50,8 +52,11 @@ final class TreeWriter extends TableWriter {
     }
 
     private TableWriter writer(MemberTable member) {
-        return writers.computeIfAbsent(
-                member, _ -> context.writes().writer(context.writable(member.own().definition())));
+        return writers.computeIfAbsent(member, _ -> context.writes().writer(table(member)));
+    }
+
+    private WritableTable table(MemberTable member) {
+        return tables.computeIfAbsent(member, _ -> context.writable(member.own().definition()));
     }
 
     /// A row that is updated stays in its child, whereas a new one goes to the parent itself.
@@ -121,32 +126,57 @@ final class TreeWriter extends TableWriter {
 
     @Override
     public void apply(List<RowChange> changes) {
-        Map<MemberTable, List<RowChange>> byTable = new LinkedHashMap<>();
-        for (RowChange change : changes)
-            split(
-                    change,
-                    (member, own) ->
-                            byTable.computeIfAbsent(member, _ -> new ArrayList<>()).add(own));
-        byTable.forEach((member, own) -> writer(member).apply(own));
+        Map<WritableTable, List<RowChange>> byTable = new LinkedHashMap<>();
+        for (RowChange change : changes) {
+            var _ =
+                    split(
+                            change,
+                            (_, _) -> true,
+                            (table, own) ->
+                                    byTable.computeIfAbsent(table, _ -> new ArrayList<>())
+                                            .add(own));
+        }
+        byTable.forEach((table, own) -> context.writes().writer(table).apply(own));
     }
 
-    private void split(RowChange change, BiConsumer<MemberTable, RowChange> parts) {
+    /// A row that moves fires the triggers of an update and a delete where it was, and those of an
+    /// insert where it arrives.
+    @Override
+    boolean split(
+            RowChange change,
+            BiPredicate<WritableTable, RowChange> triggers,
+            BiConsumer<WritableTable, RowChange> parts) {
         @Nullable Object[] before = change.before();
         @Nullable Object[] after = change.after();
-        MemberTable source = before == null ? null : tree.memberOf(before);
-        @Nullable Object[] old = before == null || source == null ? null : oldRow(source, before);
-        if (after == null) {
-            parts.accept(Objects.requireNonNull(source), new RowChange(old, null));
-            return;
+        if (before == null) return insert(change.result(), triggers, parts);
+        MemberTable source = tree.memberOf(before);
+        @Nullable Object[] old = oldRow(source, before);
+        var own = new RowChange(old, after == null ? null : complete(source, after, old.clone()));
+        if (!triggers.test(table(source), own)) return false;
+        if (after != null) show(source, own.result(), after);
+        if (after == null || target(after, source).equals(source)) {
+            parts.accept(table(source), own);
+            return true;
         }
-        MemberTable target = target(after, source);
-        boolean stays = old != null && target.equals(source);
-        if (old != null && source != null && !stays)
-            parts.accept(source, new RowChange(old, null, source.down(after, old.clone())));
-        @Nullable Object[] written =
-                old != null && stays ? complete(target, after, old.clone()) : newRow(target, after);
-        parts.accept(target, new RowChange(stays ? old : null, written));
-        System.arraycopy(target.up(written), 0, after, 0, after.length);
+        if (!triggers.test(table(source), new RowChange(old, null))) return false;
+        parts.accept(table(source), new RowChange(old, null, own.after()));
+        return insert(after, triggers, parts);
+    }
+
+    private boolean insert(
+            @Nullable Object[] shown,
+            BiPredicate<WritableTable, RowChange> triggers,
+            BiConsumer<WritableTable, RowChange> parts) {
+        MemberTable target = target(shown, null);
+        var own = new RowChange(null, newRow(target, shown));
+        if (!triggers.test(table(target), own)) return false;
+        show(target, own.result(), shown);
+        parts.accept(table(target), own);
+        return true;
+    }
+
+    private static void show(MemberTable member, @Nullable Object[] own, @Nullable Object[] shown) {
+        System.arraycopy(member.up(own), 0, shown, 0, shown.length);
     }
 
     /// The indexes of a partition that belong to these of the named table; all if none is given.

@@ -16,6 +16,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
@@ -39,6 +40,11 @@ public final class WritableTable {
     private final List<TableLink> enforcedChildren;
     private final List<TableLink> deferrableKeys;
     private final PartitionConstraint partitionConstraint;
+    private final List<BoundTrigger> triggers;
+
+    /// Also those of the partitions or children that it stands for.
+    private final List<TriggerDefinition.Timing> triggerTimings;
+
     private final BoundStatement expressions;
 
     private @Nullable WritableTable withDescendants;
@@ -83,6 +89,16 @@ public final class WritableTable {
                         .map(index -> new TableLink(names.catalog(), table, index))
                         .toList();
         SqlCatalog catalog = names.catalog();
+        triggers = BoundTrigger.of(names, table);
+        triggerTimings =
+                (stored.hasDescendants() ? catalog.withDescendants(table) : List.of(table))
+                        .stream()
+                                .flatMap(each -> TriggerDefinition.of(catalog, each.oid()).stream())
+                                .filter(trigger ->
+                                        trigger.firing() != TriggerDefinition.Firing.DISABLED)
+                                .map(trigger -> trigger.event().timing())
+                                .distinct()
+                                .toList();
         parents =
                 table.foreignKeys().stream()
                         .map(key -> new TableLink(catalog, table, key))
@@ -182,6 +198,19 @@ public final class WritableTable {
 
     PartitionConstraint partitionConstraint() {
         return partitionConstraint;
+    }
+
+    List<BoundTrigger> triggers() {
+        return triggers;
+    }
+
+    boolean hasTriggers() {
+        return !triggerTimings.isEmpty();
+    }
+
+    /// Whether triggers may run while the statement still reads.
+    public boolean hasBeforeTriggers() {
+        return triggerTimings.contains(TriggerDefinition.Timing.BEFORE);
     }
 
     List<TableLink> deferrableKeys() {

@@ -19,6 +19,9 @@ public interface WriteContext extends TableContext {
 
     DeferredChecks deferredChecks();
 
+    /// Whether `session_replication_role` switches off foreign keys and ordinary triggers.
+    boolean isReplica();
+
     /// The number of writes from which on a statement stages them; 0 for never.
     int stagingRows();
 
