@@ -78,7 +78,11 @@ public final class RowScope {
                                         value.position()))
                         .toList();
         VisibleNames added =
-                new TargetBinder(state, outer, new TargetRelation(relation, List.of()), alias)
+                new TargetBinder(
+                                state,
+                                outer,
+                                new TargetRelation(relation, List.of(), List.of()),
+                                alias)
                         .see(values)
                         .names();
         BitSet all = slots.toSet();

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. A partition has one copy of each row trigger of its parent, and no other copies. A copy
 ///    differs only in whether it is enabled.
 /// 2. A condition has the present names of its columns.
+/// 3. A transaction that has changed a table's triggers sees all rows that were written under the
+///    old ones.
 record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
     void run() {
         for (TriggerDefinition trigger : edit.catalog().objects(TriggerDefinition.class)) {
@@ -32,6 +34,12 @@ record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
         }
         for (TriggerDefinition trigger : edit.catalog().objects(TriggerDefinition.class))
             if (trigger.origin() == 0) passOn(trigger);
+        for (TableDefinition table : edit.catalog().tables()) {
+            if (!table.storage().isTemporary()
+                    && !TriggerDefinition.of(before, table.oid())
+                            .equals(TriggerDefinition.of(edit.catalog(), table.oid())))
+                edit.change().excludeWriters(table);
+        }
     }
 
     private void follow(TriggerDefinition trigger, TableDefinition old, TableDefinition table) {

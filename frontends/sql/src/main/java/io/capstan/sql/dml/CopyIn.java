@@ -8,10 +8,18 @@ import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyReader;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Need;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TriggerDefinition;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Expr;
@@ -23,18 +31,21 @@ import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.TableChanges;
+import io.capstan.sql.table.write.ViewChanges;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// COPY FROM STDIN: an INSERT of the rows that the client sends.
 public final class CopyIn {
     private final WriteContext context;
-    private final WritableTable table;
+    private final Relation target;
+    private final Supplier<RowChanges> destination;
     private final List<Integer> positions = new ArrayList<>();
     private final List<ResultColumn> columns = new ArrayList<>();
     private final CopyOptions options;
@@ -46,47 +57,67 @@ public final class CopyIn {
     public CopyIn(Command.CopyFrom copy, WriteContext context) {
         this.context = context;
         QualifiedName name = copy.table();
-        this.table =
-                TargetColumns.table(
-                        TargetColumns.relation(
-                                new QualifiedName(
-                                        name.database(),
-                                        name.schema(),
-                                        name.name(),
-                                        SqlException.NO_POSITION),
-                                context),
+        RelationDefinition relation =
+                TargetColumns.relation(
+                        new QualifiedName(
+                                name.database(),
+                                name.schema(),
+                                name.name(),
+                                SqlException.NO_POSITION),
                         context);
-
         List<Name> names =
                 copy.columns().stream()
                         .map(column -> new Name(column, SqlException.NO_POSITION))
                         .toList();
-        // Unlike COPY TO, this cannot take a column twice.
-        var _ = TargetColumns.positions(table.definition(), names);
-        for (TableColumn column : CopyColumns.of(table.definition(), copy.columns())) {
-            positions.add(table.definition().position(column.number()));
+        if (relation instanceof ViewDefinition view) {
+            ViewChanges.Triggers triggers = triggersOf(view);
+            target = context.names().relation(view);
+            destination =
+                    () ->
+                            new ViewChanges(
+                                    triggers, WriteOperation.INSERT, context, List.of(), List.of());
+            positions.addAll(TargetColumns.positions(target, names));
+        } else {
+            WritableTable table = TargetColumns.table(relation, context);
+            target = table.stored();
+            destination =
+                    () ->
+                            new TableChanges(
+                                    table, WriteOperation.INSERT, context, List.of(), List.of());
+            // Unlike COPY TO, this cannot take a column twice.
+            var _ = TargetColumns.positions(table.definition(), names);
+            for (TableColumn column : CopyColumns.of(table.definition(), copy.columns()))
+                positions.add(table.definition().position(column.number()));
+        }
+        for (int position : positions) {
+            Column column = target.columns().get(position);
             columns.add(
-                    new ResultColumn(
-                            column.name(), column.type(), table.stored().oid(), column.number()));
+                    new ResultColumn(column.name(), column.type(), target.oid(), column.number()));
         }
         context.require(
-                Need.of(SqlPrivilege.INSERT, table.stored())
+                Need.of(SqlPrivilege.INSERT, target)
                         .onColumns(
                                 positions.stream()
-                                        .map(position ->
-                                                table.stored().columns().get(position).number())
+                                        .map(position -> target.columns().get(position).number())
                                         .toList()));
         this.options = options(copy.options(), true, columns);
         wanted = copy.where() == null ? _ -> true : condition(copy.where());
-        context.transaction().dependOn(table.definition());
+        if (relation instanceof TableDefinition table) context.transaction().dependOn(table);
         context.transaction().verifyCatalog();
+    }
+
+    private ViewChanges.Triggers triggersOf(ViewDefinition view) {
+        if (TriggerDefinition.replaces(
+                context.names().catalog(), view.oid(), WriteOperation.INSERT))
+            return new ViewChanges.Triggers(context.names(), view);
+        throw SqlErrors.of(SqlState.WRONG_OBJECT_TYPE, "cannot copy to view \"%s\"", view.name())
+                .withHint("To enable copying to a view, provide an INSTEAD OF INSERT trigger.");
     }
 
     private Predicate<@Nullable Object[]> condition(Expr where) {
         StatementBinder binder = StatementBinder.forDefinitions(context.names());
         RowExpression condition =
-                binder.scope(table.stored().name(), table.stored().columns())
-                        .condition(where, Clause.COPY_WHERE);
+                binder.scope(target.name(), target.columns()).condition(where, Clause.COPY_WHERE);
         Execution execution = binder.finish().start(context, new Object[0]);
         return row -> Objects.equals(condition.evaluate(execution, row), true);
     }
@@ -110,14 +141,13 @@ public final class CopyIn {
     /// Returns the number of rows.
     public long run(SqlClient client) {
         return context.progress()
-                .show(CommandProgress.COPY_FROM, table.stored().oid(), 0, () -> load(client));
+                .show(CommandProgress.COPY_FROM, target.oid(), 0, () -> load(client));
     }
 
     private long load(SqlClient client) {
         CopyReader reader =
-                CopyReader.open(
-                        options, table.stored().name(), columns, client, context.functions());
-        var changes = new TableChanges(table, WriteOperation.INSERT, context, List.of(), List.of());
+                CopyReader.open(options, target.name(), columns, client, context.functions());
+        RowChanges changes = destination.get();
         var batches = new RowBatches(() -> nextRow(reader, changes), context);
         changes.start(batches.isLarge());
         batches.forEach(batch -> {

@@ -45,10 +45,10 @@ final class Destination {
             TargetRelation relation,
             @Nullable WritableTable table,
             ViewRules views,
-PolicyChecks policies,
+            PolicyChecks policies,
             ViewChanges.@Nullable Triggers insteadOf) {
         this.insteadOf = insteadOf;
-this.policies = policies;
+        this.policies = policies;
         this.operation = operation;
         this.relation = relation;
         this.table = table;
@@ -73,7 +73,8 @@ this.policies = policies;
                         relation,
                         null,
                         ViewRules.of(relation, operation, binder, names.catalog()),
-                        PolicyChecks.NONE, new ViewChanges.Triggers(names, view));
+                        PolicyChecks.NONE,
+                        new ViewChanges.Triggers(names, view));
             }
             levels.add(ViewRules.requireUpdatable(seen, operation, names));
             Relation below = levels.getLast().below();
@@ -97,7 +98,8 @@ this.policies = policies;
                 relation,
                 table,
                 ViewRules.of(relation, operation, binder, names.catalog()),
-PolicyChecks.NONE, null);
+                PolicyChecks.NONE,
+                null);
     }
 
     /// The same table for another action of MERGE or ON CONFLICT.
@@ -116,7 +118,8 @@ PolicyChecks.NONE, null);
                 target,
                 table,
                 views,
-                PolicyChecks.of(statement, target, readsTarget, binder.policies()), insteadOf);
+                PolicyChecks.of(statement, target, readsTarget, binder.policies()),
+                insteadOf);
     }
 
     PolicyChecks policies() {

@@ -8,6 +8,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.syntax.CreateTrigger;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.Statement;
@@ -74,6 +75,7 @@ record SchemaElements(EngineSession session, Ddl.CreateSchema schema) {
                     case Ddl.CreateTable create -> create.name().schema();
                     case Ddl.CreateView create -> create.name().schema();
                     case Ddl.CreateIndex create -> create.table().schema();
+                    case CreateTrigger create -> create.relation().schema();
                     default -> null;
                 };
         if (named == null || named.equals(schema.name())) return;

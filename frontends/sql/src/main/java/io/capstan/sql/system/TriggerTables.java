@@ -226,7 +226,9 @@ final class TriggerTables {
             CatalogObjects objects, TriggerDefinition trigger, RelationInfo relation) {
         return PgAttributeRow.of(objects, relation)
                 .filter(column -> trigger.columns().contains(column.number()))
-                .sorted(Comparator.comparing(column -> trigger.columns().indexOf(column.number())))
+                .sorted(
+                        Comparator.comparingInt(
+                                column -> trigger.columns().indexOf(column.number())))
                 .map(PgAttributeRow::name);
     }
 

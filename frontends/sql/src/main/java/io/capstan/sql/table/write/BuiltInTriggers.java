@@ -18,12 +18,12 @@ final class BuiltInTriggers {
     static @Nullable RecordValue call(
             BuiltInTrigger function, TriggerCall call, WriteContext context) {
         return switch (function) {
-            case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> unlessRedundant(call, context);
+            case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> unlessRedundant(call);
         };
     }
 
     /// It compares what would be stored, so `1.0` differs from `1.00`.
-    private static @Nullable RecordValue unlessRedundant(TriggerCall call, WriteContext context) {
+    private static @Nullable RecordValue unlessRedundant(TriggerCall call) {
         String wanted =
                 !call.operation().equals("UPDATE")
                         ? "on update"
