@@ -14,12 +14,15 @@ public final class ObjectPrograms {
         KEYS_SWAPPED,
         TRIGGER_FIRED,
         TRIGGER_UNDONE,
-        TRIGGER_REPLACED
+        TRIGGER_REPLACED,
+        LABEL_ADDED,
+        LABEL_RENAMED,
+        LABEL_USED
     }
 
     private ObjectPrograms() {}
 
     public static List<Program> all() {
-        return List.of(new Parcels(), new Rankings(), new AuditedPrices());
+        return List.of(new Parcels(), new Rankings(), new AuditedPrices(), new Tickets());
     }
 }
