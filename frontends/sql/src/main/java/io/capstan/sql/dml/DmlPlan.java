@@ -12,6 +12,7 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +109,16 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
     AffectedRows execute(Execution execution);
 
     List<String> explain(PlanPrinter printer);
+
+    /// The table, if this is a plain INSERT of VALUES whose rows concern nothing but that table.
+    default @Nullable WritableTable independentTarget() {
+        return null;
+    }
+
+    /// The complete rows of such an INSERT, which the caller must write.
+    default List<@Nullable Object[]> newRows(Execution execution) {
+        return List.of();
+    }
 
     @Override
     default List<@Nullable Object[]> run(Execution execution) {

@@ -18,7 +18,9 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowChanges;
+import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class InsertPlan implements DmlPlan {
     private final @Nullable ConflictClause onConflict;
     private final @Nullable Projection returning;
     private final boolean onlyInserts;
+    private final boolean isPlain;
 
     InsertPlan(
             Dml.Insert insert,
@@ -51,6 +54,10 @@ final class InsertPlan implements DmlPlan {
                         : new ConflictClause(insert.onConflict(), destination, scope);
         this.returning = insert.returning().isEmpty() ? null : scope.returning(insert.returning());
         this.onlyInserts = alone && onConflict == null;
+        this.isPlain =
+                onlyInserts
+                        && returning == null
+                        && (query == null || query.body() instanceof Query.Values);
         this.given =
                 new InsertColumns(
                         destination,
@@ -114,6 +121,27 @@ final class InsertPlan implements DmlPlan {
             changes.endBatch();
         });
         return affected;
+    }
+
+    @Override
+    public @Nullable WritableTable independentTarget() {
+        WritableTable table = destination.table();
+        return isPlain
+                        && table != null
+                        && table.isIndependent()
+                        && destination.relation().views().isEmpty()
+                        && destination.policies().equals(PolicyChecks.NONE)
+                ? table
+                : null;
+    }
+
+    @Override
+    public List<@Nullable Object[]> newRows(Execution execution) {
+        List<@Nullable Object[]> rows = new ArrayList<>(1);
+        RowCursor cursor = newRows(execution, destination.open(execution, List.of()));
+        for (@Nullable Object[] row = cursor.next(); row != null; row = cursor.next())
+            rows.add(row);
+        return rows;
     }
 
     private RowCursor newRows(Execution execution, RowChanges changes) {

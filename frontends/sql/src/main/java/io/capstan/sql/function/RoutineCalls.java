@@ -16,6 +16,10 @@ public interface RoutineCalls {
     /// Returns the function's row, converted to the table's row type, or null if it returned NULL.
     @Nullable RecordValue callTrigger(int oid, TriggerCall call);
 
+    /// Every [#callTrigger] must be among such `calls`. What the functions insert may be written
+    /// only at their end.
+    void callTriggers(Runnable calls);
+
     /// Compiles a new routine, if `check_function_bodies` allows. Returns the oids of the objects
     /// that a standard body uses.
     List<Integer> validate(int oid);

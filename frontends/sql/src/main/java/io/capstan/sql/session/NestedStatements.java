@@ -38,9 +38,21 @@ final class NestedStatements {
     private final EngineSession session;
     private final SessionContext context;
 
-    NestedStatements(EngineSession session) {
+    private final HeldInserts held;
+
+    NestedStatements(EngineSession session, HeldInserts held) {
+        this.held = held;
         this.session = session;
         this.context = session.context();
+    }
+
+    /// Null, having done nothing, unless [HeldInserts] takes the statement's rows.
+    RoutineSession.@Nullable Outcome hold(EmbeddedStatement statement, Frame frame) {
+        if (frame.isReadOnly()
+                || !(statement.cachedPlan(frame) instanceof Cached(RowPlan plan))
+                || !held.takes(plan)
+                || plan.isOutdated()) return null;
+        return new RoutineSession.Outcome(null, held.add(plan, frame.values()), List.of());
     }
 
     RoutineSession.Outcome run(
@@ -56,6 +68,7 @@ final class NestedStatements {
                     "%s CONCURRENTLY cannot be executed from a function",
                     DdlStatements.command(ddl));
         context.deadline().check();
+        held.write();
         if (!frame.isReadOnly()) context.publishWrites();
 
         if (frame.isReadOnly()
@@ -133,6 +146,7 @@ final class NestedStatements {
         SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
         try {
             StatementResult result = plan.run(frame.values());
+            if (plan instanceof RowPlan ran) held.ran(ran);
             SqlType rowType = plan.columns().map(NestedStatements::rowType).orElse(null);
             long count = read(result, maxRows, rows);
             if (statement.syntax() instanceof Command.DeclareCursor)

@@ -15,6 +15,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,22 @@ final class RowPlan implements Plan {
 
     boolean onlyReads() {
         return body instanceof Reading && !bound.modifies() && !bound.locksRows();
+    }
+
+    /// The table, if this is an INSERT that reads nothing and calls no routine, and whose rows
+    /// concern nothing but that table.
+    @Nullable WritableTable independentTarget() {
+        return body instanceof Writing(DmlPlan plan)
+                        && bound.relations().isEmpty()
+                        && !bound.modifies()
+                        && !callsRoutines()
+                ? plan.independentTarget()
+                : null;
+    }
+
+    /// The rows that such an INSERT would write.
+    List<@Nullable Object[]> newRows(@Nullable Object[] parameters) {
+        return ((Writing) body).plan().newRows(start(parameters));
     }
 
     boolean callsRoutines() {

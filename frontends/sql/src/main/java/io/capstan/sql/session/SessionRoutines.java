@@ -55,6 +55,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private final EngineSession session;
     private final SessionContext context;
     private final NestedStatements statements;
+    private final HeldInserts held;
     private final CompiledRoutines compiled = new CompiledRoutines();
     private final StackGuard stack = new StackGuard();
     private final List<Frame> frames = new ArrayList<>();
@@ -73,7 +74,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     SessionRoutines(EngineSession session) {
         this.session = session;
         this.context = session.context();
-        this.statements = new NestedStatements(session);
+        this.held = new HeldInserts(context);
+        this.statements = new NestedStatements(session, held);
     }
 
     boolean isRunning() {
@@ -95,12 +97,14 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
         context.access().requireExecute(oid);
         ResolvedCall call = arguments.call();
+        if (frames.isEmpty()) held.forgetPlans();
         return this.<@Nullable Object>run(
                 oid,
                 () ->
-                        compiled.get(oid, call.argumentTypes(), call.resultType(), 0, this)
-                                .body()
-                                .call(this, arguments.all(), results));
+                        held.<@Nullable Object>writeAfter(() ->
+                                compiled.get(oid, call.argumentTypes(), call.resultType(), 0, this)
+                                        .body()
+                                        .call(this, arguments.all(), results)));
     }
 
     @Override
@@ -119,6 +123,16 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                                 .fire(this, call));
     }
 
+    @Override
+    public void callTriggers(Runnable calls) {
+        if (frames.isEmpty()) held.forgetPlans();
+        var _ =
+                held.writeAfter(() -> {
+                    calls.run();
+                    return calls;
+                });
+    }
+
     void runBlock(Command.Do block) {
         if (RoutineLanguages.find(block.language()) != RoutineDefinition.Language.PLPGSQL)
             throw SqlErrors.of(
@@ -127,12 +141,12 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                     block.language());
         beforeCall();
         RoutineDefinition definition = RoutineDefinition.ofBlock(block.body());
-        var _ =
+        if (frames.isEmpty()) held.forgetPlans();
+        var program =
                 new Program(
-                                new Specialization(
-                                        definition, List.of(), SqlType.VOID, definition.name()),
-                                this)
-                        .call(this, new Object[0], null);
+                        new Specialization(definition, List.of(), SqlType.VOID, definition.name()),
+                        this);
+        var _ = held.<@Nullable Object>writeAfter(() -> program.call(this, new Object[0], null));
     }
 
     private void beforeCall() {
@@ -309,6 +323,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
             Frame frame,
             long maxRows,
             @Nullable List<@Nullable Object[]> rows) {
+        Outcome outcome = subtransactions == 0 ? statements.hold(statement, frame) : null;
+        if (outcome != null) return outcome;
         try {
             return statements.run(statement, frame, maxRows, rows);
         } finally {
@@ -321,6 +337,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     @Override
     public @Nullable SqlException inSubtransaction(Runnable work) {
         TransactionState state = context.state();
+        held.write();
         if (!frame().isReadOnly()) context.publishWrites();
         state.savepoint(SUBTRANSACTION);
         subtransactions++;
@@ -335,6 +352,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         } finally {
             subtransactions--;
             names = null;
+            if (caught != null) held.forgetPlans();
             state.endSubtransaction(SUBTRANSACTION, caught != null);
         }
         return caught;
@@ -351,6 +369,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                     SqlState.INVALID_TRANSACTION_TERMINATION,
                     "cannot %s while a subtransaction is active",
                     commit ? "commit" : "roll back");
+        held.write();
+        held.forgetPlans();
         Settings settings = context.settings();
         String isolation = settings.get(Setting.TRANSACTION_ISOLATION);
         String readOnly = settings.get(Setting.TRANSACTION_READ_ONLY);
@@ -367,6 +387,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public void notice(Notice notice) {
+        held.write();
         if (context.routineNotices().isFull()) context.forbidRepetition();
         if (context.routineNotices().isNew(notice)) context.settings().notice(notice);
     }

@@ -3,6 +3,7 @@ package io.capstan.sqlsim.program;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.invariant.ViolationCollector;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Changes prices, while a migration replaces the trigger that writes their history. Each version
 /// of it marks its entries with a number of its own, and the migration marks the older ones. Two
@@ -62,8 +63,17 @@ final class AuditedPrices implements Program {
             attempt.execute("ROLLBACK TO first");
             attempt.markOnCommit(ObjectPrograms.Mark.TRIGGER_UNDONE);
         }
-        setPrice(attempt, changes.add(attempt));
+        if (random.chance(0.3)) setAllPrices(attempt);
+        else setPrice(attempt, changes.add(attempt));
         attempt.pause();
+    }
+
+    /// The trigger's inserts are then written together.
+    private void setAllPrices(SqlAttempt attempt) {
+        attempt.execute(
+                "UPDATE prices SET value = (ARRAY"
+                        + Stream.generate(() -> changes.add(attempt)).limit(PRICES).toList()
+                        + ")[id]");
     }
 
     private static void setPrice(SqlAttempt attempt, long value) {

@@ -63,6 +63,11 @@ final class ChosenTriggers {
     }
 
     void fireBeforeStatement() {
+        if (!beforeStatement.isEmpty())
+            context.functions().routines().callTriggers(this::callBeforeStatement);
+    }
+
+    private void callBeforeStatement() {
         for (Choice choice : beforeStatement) {
             if (choice.condition.test(RowChange.NONE)
                     && choice.trigger.fire(operation, RowChange.NONE, List.of(), context) != null)

@@ -105,7 +105,7 @@ public final class StatementWrites {
         context.view().endReading();
         flush();
         while (triggers == null && foreignKeys.hasActions()) foreignKeys.runNextAction();
-        if (triggers != null) triggers.fireAll();
+        if (triggers != null) context.functions().routines().callTriggers(triggers::fireAll);
         foreignKeys.verify();
         triggers = null;
     }

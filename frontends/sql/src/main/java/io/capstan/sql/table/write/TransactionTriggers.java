@@ -68,6 +68,10 @@ public final class TransactionTriggers {
     /// Fires the waiting events of the triggers that are `due`. The others are added again. A
     /// trigger that has been dropped meanwhile does not fire.
     void fire(Predicate<TriggerDefinition> due, WriteContext context) {
+        if (!isEmpty()) context.functions().routines().callTriggers(() -> fireDue(due, context));
+    }
+
+    private void fireDue(Predicate<TriggerDefinition> due, WriteContext context) {
         while (events != null && anyPending(due)) {
             KeyList<EventKind> list = events;
             NumberRanges before = over;

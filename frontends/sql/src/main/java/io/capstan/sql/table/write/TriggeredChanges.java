@@ -103,7 +103,11 @@ final class TriggeredChanges {
         List<@Nullable RowChange> done = new ArrayList<>(changes.size());
         writes.holdBack(this::writePending);
         try {
-            for (RowChange change : changes) done.add(add(change, this::admit) ? change : null);
+            context.functions()
+                    .routines()
+                    .callTriggers(() ->
+                            changes.forEach(
+                                    change -> done.add(add(change, this::admit) ? change : null)));
         } catch (SqlException error) {
             if (error.state() != SqlState.QUERY_CANCELED) writePending();
             throw error;
@@ -116,7 +120,15 @@ final class TriggeredChanges {
 
     /// Fires the BEFORE triggers of a new row, which ON CONFLICT may then leave out.
     boolean prepare(RowChange insert) {
-        return writes.writer(table).split(insert, this::admit, (_, _) -> {});
+        List<RowChange> admitted = new ArrayList<>(1);
+        context.functions()
+                .routines()
+                .callTriggers(() -> {
+                    var _ =
+                            writes.writer(table)
+                                    .split(insert, this::admit, (_, own) -> admitted.add(own));
+                });
+        return !admitted.isEmpty();
     }
 
     void writePrepared(List<RowChange> inserts) {

@@ -34,8 +34,14 @@ public final class TruncateTriggers {
     public void fireAfter() {
         List<BoundTrigger> due = new ArrayList<>();
         all.forEach(chosen -> chosen.forEachAfter(RowChange.NONE, due::add));
-        for (BoundTrigger trigger : due) {
-            var _ = trigger.fire(WriteOperation.TRUNCATE, RowChange.NONE, List.of(), context);
-        }
+        context.functions()
+                .routines()
+                .callTriggers(() ->
+                        due.forEach(trigger ->
+                                trigger.fire(
+                                        WriteOperation.TRUNCATE,
+                                        RowChange.NONE,
+                                        List.of(),
+                                        context)));
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.sql.expression.RowMarkers;
+import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.CatalogNamespace;
@@ -24,6 +25,7 @@ public final class ViewChanges implements RowChanges {
 
     private final ViewDefinition view;
 
+    private final RoutineCalls routines;
     private final ChosenTriggers triggers;
     private final List<RowCheck> checks;
 
@@ -38,6 +40,7 @@ public final class ViewChanges implements RowChanges {
         this.view = bound.view;
 
         this.checks = checks;
+        routines = context.functions().routines();
         triggers =
                 new ChosenTriggers(
                         bound.all,
@@ -68,9 +71,14 @@ public final class ViewChanges implements RowChanges {
     @Override
     public List<@Nullable RowChange> apply(List<RowChange> changes) {
         List<@Nullable RowChange> done = new ArrayList<>(changes.size());
-        for (RowChange change : changes) {
-            done.add(triggers.fireBeforeRow(change, _ -> {}) ? change : null);
-            if (done.getLast() != null) checks.forEach(check -> check.afterWrite(change));
+        // A check may read what the trigger has inserted.
+        for (List<RowChange> series :
+                checks.isEmpty() ? List.of(changes) : changes.stream().map(List::of).toList()) {
+            routines.callTriggers(() ->
+                    series.forEach(change ->
+                            done.add(triggers.fireBeforeRow(change, _ -> {}) ? change : null)));
+            for (RowCheck check : checks)
+                if (done.getLast() != null) check.afterWrite(series.getFirst());
         }
         return done;
     }

@@ -208,6 +208,17 @@ public final class WritableTable {
         return !triggerTimings.isEmpty();
     }
 
+    /// Whether a new row concerns nothing but the table itself, and is part of the transaction.
+    public boolean isIndependent() {
+        return !hasTriggers()
+                && !stored.hasDescendants()
+                && !expressions.callsRoutines()
+                && enforcedParents.isEmpty()
+                && enforcedChildren.isEmpty()
+                && deferrableKeys.isEmpty()
+                && definition().storage().keyspace().transactional();
+    }
+
     /// Whether triggers may run while the statement still reads.
     public boolean hasBeforeTriggers() {
         return triggerTimings.contains(TriggerDefinition.Timing.BEFORE);

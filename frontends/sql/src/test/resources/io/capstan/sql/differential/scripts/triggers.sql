@@ -336,3 +336,37 @@ create trigger tb before truncate on scratch execute function note();
 insert into scratch values (1);
 truncate scratch;
 select lines(); -- ordered
+
+-- Repeated inserts are written in batches, which nothing may notice.
+create table source (id int primary key);
+create table copies (id int primary key check (id < 50), seen bigint);
+create function copied() returns bigint stable language sql as 'select count(*) from copies';
+create function copy_row() returns trigger language plpgsql as $$
+declare n bigint;
+begin
+  insert into copies values (new.id % 100);
+  get diagnostics n = row_count;
+  if new.id = 4 then n := copied(); update copies set seen = n where id = 4; end if;
+  if new.id = 7 then update copies set seen = (select count(*) from copies) where id = 7; end if;
+  if new.id = 13 then raise division_by_zero; end if;
+  return new;
+end $$;
+create trigger copy_row before insert on source for each row execute function copy_row();
+insert into source select generate_series(1, 9);
+insert into source values (10), (11), (101), (13);
+create or replace trigger copy_row after insert on source for each row execute function copy_row();
+insert into source values (20), (21), (22);
+insert into source values (30), (31), (77);
+table copies;
+do $$
+declare last int;
+begin
+  for i in 40..42 loop insert into copies values (i); end loop;
+  begin
+    for i in reverse 45..38 loop insert into copies values (i); last := i; end loop;
+  exception when unique_violation then
+    insert into copies values (49, last);
+  end;
+end $$;
+do $$ begin for i in 46..49 loop insert into copies values (i); end loop; end $$;
+select * from copies where id > 30;
