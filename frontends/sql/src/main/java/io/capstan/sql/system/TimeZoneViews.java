@@ -31,7 +31,7 @@ final class TimeZoneViews {
         return List.of(
                 SystemTable.<Zone>inPgCatalog(
                                 "pg_timezone_names",
-                                12_900,
+                                12_122,
                                 objects ->
                                         TimeZones.regions().stream()
                                                 .map(name ->
@@ -46,7 +46,7 @@ final class TimeZoneViews {
                         .build(),
                 SystemTable.<Zone>inPgCatalog(
                                 "pg_timezone_abbrevs",
-                                12_901,
+                                12_118,
                                 objects ->
                                         ZoneAbbreviations.names().stream()
                                                 .map(name ->
