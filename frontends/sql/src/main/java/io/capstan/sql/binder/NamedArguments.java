@@ -51,6 +51,14 @@ final class NamedArguments {
             case "make_timestamp", "make_timestamptz" ->
                     List.of("year", "month", "mday", "hour", "min", "sec", "timezone");
             case "jsonb_set" -> List.of("jsonb_in", "path", "replacement", "create_if_missing");
+            case "jsonb_set_lax" ->
+                    List.of(
+                            "jsonb_in",
+                            "path",
+                            "replacement",
+                            "create_if_missing",
+                            "null_value_treatment");
+            case "parse_ident" -> List.of("str", "strict");
             case "jsonb_insert" -> List.of("jsonb_in", "path", "replacement", "insert_after");
             default -> List.of();
         };
@@ -58,6 +66,8 @@ final class NamedArguments {
 
     /// Only these functions have an optional parameter before their last one.
     private static Expr omitted(Expr.FunctionCall call, List<String> names) {
+        if (names.contains("null_value_treatment"))
+            return new Expr.StringLiteral("true", call.position());
         if (names.contains("vars")) return new Expr.StringLiteral("{}", call.position());
         if (!call.name().name().equals("make_interval")) {
             throw mismatch(call, names);

@@ -54,7 +54,7 @@ public final class FunctionCatalog {
                 arguments.stream()
                         .map(SqlType::displayName)
                         .collect(Collectors.joining(", ", name + "(", ")"));
-        UnsupportedFunctions.refuse("function", name, call);
+        UnsupportedFunctions.refuse("function", name);
         throw unresolved("function", best.isEmpty(), " " + call, "");
     }
 
@@ -73,7 +73,7 @@ public final class FunctionCatalog {
         List<FunctionDefinition> best = Overloads.best(overloads(symbol), operands, assumed);
         if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
         String call = left.displayName() + " " + symbol + " " + right.displayName();
-        UnsupportedFunctions.refuse("operator", symbol, call);
+        UnsupportedFunctions.refuse("operator", symbol);
         throw unresolved("operator", best.isEmpty(), "", ": " + call);
     }
 

@@ -11,6 +11,11 @@ public interface FunctionContext extends TypeContext {
 
     long randomLong();
 
+    /// The numbers of `random()` once `setseed` has been called.
+    default SeededRandom seededRandom() {
+        return new SeededRandom();
+    }
+
     /// Called before a function runs. On the event loop, it lets only cheap ones pass.
     default void beforeCall(FunctionDefinition function) {}
 

@@ -11,26 +11,14 @@ final class UnsupportedFunctions {
                     String.join(
                             "|",
                             "\\w*to_ts(vector|query)|ts_\\w+|setweight",
-                            "jsonb?_object|jsonb_set_lax",
                             "xml\\w+|xpath\\w*",
                             "lo_\\w+",
-                            "json_strip_nulls|regexp_instr|to_number",
-                            "timeofday|setseed|normalize|is_normalized|unistr|to_ascii|convert",
-                            "parse_ident|a?(sin|cos|tan|cot)d|atan2d|a(sin|cos|tan)h"));
-
-    /// Missing overloads of names that exist, as an error message spells the call.
-    private static final Pattern CALLS =
-            Pattern.compile(
-                    String.join(
-                            "|",
-                            "(string_agg|[blr]trim|overlay)\\(bytea.*|bytea !?~~ (bytea|unknown)",
-                            "(row|array)_to_json\\(.*, boolean\\)|(gcd|lcm)\\(.*numeric.*",
-                            "array_fill\\(.*,.*,.*|width_bucket\\(.*]\\)"));
+                            "to_ascii"));
 
     private UnsupportedFunctions() {}
 
-    static void refuse(String what, String name, String call) {
-        if (CALLS.matcher(call).matches()) throw SqlException.unsupported(what + " " + call);
+    static void refuse(String what, String name) {
+
         if (NAMES.matcher(name).matches()) throw SqlException.unsupported(what + " " + name);
     }
 }

@@ -48,8 +48,16 @@ final class KeywordCallGrammar {
             case "overlay" -> call(in, KeywordCallGrammar::overlayArguments);
             case "trim" -> trim(in);
             case "grouping" -> GroupByGrammar.groupingCall(in);
-            case "normalize",
-                    "treat",
+            case "normalize" ->
+                    call(
+                            in,
+                            _ -> {
+                                Expr text = expression(in);
+                                return in.accept(",")
+                                        ? List.of(text, normalForm(in))
+                                        : List.of(text);
+                            });
+            case "treat",
                     "xmlconcat",
                     "xmlelement",
                     "xmlexists",
@@ -62,6 +70,19 @@ final class KeywordCallGrammar {
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> null;
         };
+    }
+
+    /// What follows `IS` or `IS NOT` in `text IS NFC NORMALIZED`.
+    static Expr isNormalized(Tokens in, Expr text, int position) {
+        List<Expr> arguments = in.at("normalized") ? List.of(text) : List.of(text, normalForm(in));
+        in.expect("normalized");
+        return CallGrammar.builtIn("is_normalized", position, arguments);
+    }
+
+    private static Expr normalForm(Tokens in) {
+        int position = in.position();
+        return new Expr.StringLiteral(
+                in.expectAny("nfc", "nfd", "nfkc", "nfkd").toUpperCase(Locale.ROOT), position);
     }
 
     private static Expr sessionValue(Tokens in, boolean hasPrecision) {

@@ -23,7 +23,11 @@ final class PredicateGrammar {
                     negated,
                     position);
         }
-        in.refuseAny("IS", "document", "normalized", "nfc", "nfd", "nfkc", "nfkd");
+        in.refuseAny("IS", "document");
+        if (in.atAny("normalized", "nfc", "nfd", "nfkc", "nfkd")) {
+            Expr test = KeywordCallGrammar.isNormalized(in, left, position);
+            return negated ? new Expr.Not(test, position) : test;
+        }
         if (context == Context.RESTRICTED) {
             throw in.syntaxError();
         }

@@ -4,13 +4,14 @@ import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
-import io.capstan.sql.binder.UpdatableView;
 import io.capstan.sql.binder.RoutineTypes;
+import io.capstan.sql.binder.UpdatableView;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.RoutineCalls;
+import io.capstan.sql.function.SeededRandom;
 import io.capstan.sql.partition.PartitionKeys;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.BaseTable;
@@ -53,6 +54,7 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     private final Environment environment;
     private @Nullable DomainConstraints domainConstraints;
     private final Tids.Printed printedTids = new Tids.Printed();
+    private final SeededRandom seededRandom = new SeededRandom();
 
     SessionValues(SessionContext context, OpenSessionRequest request, Environment environment) {
         this.context = context;
@@ -96,6 +98,11 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public Optional<Tids.Printed> printedTids() {
         return Optional.of(printedTids);
+    }
+
+    @Override
+    public SeededRandom seededRandom() {
+        return seededRandom;
     }
 
     @Override

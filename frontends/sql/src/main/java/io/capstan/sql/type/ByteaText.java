@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
@@ -12,6 +13,15 @@ public final class ByteaText {
     private static final Pattern OCTAL = Pattern.compile("[0-3][0-7]{2}");
 
     private ByteaText() {}
+
+    /// One character for each byte, so that functions of text can work on the bytes.
+    public static String asCharacters(Bytes bytes) {
+        return new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
+    }
+
+    public static Bytes ofCharacters(String characters) {
+        return Bytes.wrap(characters.getBytes(StandardCharsets.ISO_8859_1));
+    }
 
     static Bytes parse(String text) {
         return text.startsWith("\\x") ? parseHex(text.substring(2)) : parseEscaped(text);

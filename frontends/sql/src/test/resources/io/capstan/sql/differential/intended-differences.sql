@@ -3,12 +3,6 @@
 
 -- Refused by name.
 SELECT to_tsvector('a') -- 0A000
-SELECT 'aa' ~ '(a)\1' -- 0A000
-SELECT to_char(4, 'RN') -- 0A000
-SELECT to_char('NaN'::numeric, '999') -- 0A000
-SELECT regexp_like('a', 'a', 'b') -- 0A000
-SELECT 'a'::bytea LIKE 'a' -- 0A000
-SELECT gcd(4.0, 6) -- 0A000
 SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
 SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 1) -- 0A000
 SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
@@ -53,7 +47,6 @@ CREATE TABLE d (j jsonb); CREATE UNIQUE INDEX ON d ((j -> 0 -> '1' -> -1)); INSE
 -- Corners that no known client uses.
 SELECT '\303'::"char" > 'a'::"char" -- [[f]]
 SELECT format_type(1186, 5) -- 22023
-SELECT to_char(1, '.') -- [[ ]]
 
 -- The error points at the column; PostgreSQL's points at the parenthesis.
 CREATE TABLE u (id int); INSERT INTO u VALUES (1) ON CONFLICT (missing) DO NOTHING -- 42703

@@ -8,6 +8,7 @@ import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.function.json.JsonConstruction;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.ByteaText;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.ValueLimits;
@@ -36,6 +37,13 @@ final class CollectingAggregates {
                                 row -> (String) row.nullable(0),
                                 row -> row.textOr(1, ""),
                                 (text, _) -> text));
+        withNulls.aggregate(
+                "string_agg(bytea, bytea) bytea",
+                () ->
+                        new Joining(
+                                row -> row.has(0) ? ByteaText.asCharacters(row.bytes(0)) : null,
+                                row -> row.has(1) ? ByteaText.asCharacters(row.bytes(1)) : "",
+                                (text, _) -> ByteaText.ofCharacters(text)));
         FunctionRegistry stable = withNulls.stable();
         stable.aggregate("json_agg(anyelement) json", () -> jsonArray((text, _) -> text));
         stable.aggregate("jsonb_agg(anyelement) jsonb", () -> jsonArray(JsonConstruction::parse));

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds arrays from other arrays and elements.
@@ -38,7 +39,7 @@ public final class ArrayEditing {
         withNulls.scalar(
                 "array_replace(T, anycompatible, anycompatible) T",
                 a -> a.isNull(0) ? null : replace(a));
-        withNulls.scalar("array_fill(anyelement, int4[]) anyarray", ArrayEditing::fill);
+        withNulls.scalar("array_fill(anyelement, int4[], int4[]?) anyarray", ArrayEditing::fill);
         registry.scalar("trim_array(anyarray, int4) anyarray", a -> trim(a.array(0), a.int8(1)));
     }
 
@@ -95,16 +96,37 @@ public final class ArrayEditing {
     }
 
     private static ArrayValue fill(Arguments a) {
-        if (a.isNull(1) || a.array(1).elements().stream().anyMatch(Objects::isNull))
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "dimension values cannot be null");
+        int[] lengths = shape(a, 1);
+        int[] lowers = a.count() > 2 ? shape(a, 2) : IntStream.of(lengths).map(_ -> 1).toArray();
+        if (lowers.length != lengths.length)
+            throw wrongShape("Low bound array has different size than dimensions array.");
         var dimensions = new ArrayList<ArrayValue.Dimension>();
-        for (Object length : a.array(1).elements())
-            dimensions.add(new ArrayValue.Dimension(1, ((Long) requireNonNull(length)).intValue()));
+        for (int i = 0; i < lengths.length; i++)
+            dimensions.add(new ArrayValue.Dimension(lowers[i], lengths[i]));
         return new ArrayValue(
                 dimensions,
                 Collections.<@Nullable Object>nCopies(
                         ArrayValue.elementCount(dimensions), a.nullable(0)));
+    }
+
+    private static int[] shape(Arguments a, int index) {
+        if (a.isNull(index))
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED,
+                    "dimension array or low bound array cannot be null");
+        if (a.array(index).dimensions().size() > 1)
+            throw wrongShape("Dimension array must be one dimensional.");
+        if (a.array(index).elements().stream().anyMatch(Objects::isNull))
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "dimension values cannot be null");
+        return a.array(index).elements().stream()
+                .mapToInt(number -> ((Long) requireNonNull(number)).intValue())
+                .toArray();
+    }
+
+    private static SqlException wrongShape(String detail) {
+        return new SqlException(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts")
+                .withDetail(detail);
     }
 
     private static ArrayValue trim(ArrayValue array, long count) {

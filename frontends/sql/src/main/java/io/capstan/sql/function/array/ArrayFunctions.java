@@ -13,6 +13,8 @@ import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
@@ -46,6 +48,8 @@ public final class ArrayFunctions {
         registry.scalar(
                 "<@(anyarray, anyarray) bool", a -> countFound(a, 1, 0) == a.array(0).size());
         registry.scalar("&&(anyarray, anyarray) bool", a -> countFound(a, 0, 1) > 0);
+        registry.scalar(
+                "width_bucket(anycompatible, anycompatiblearray) int4", ArrayFunctions::bucket);
         FunctionRegistry withNulls = registry.acceptingNulls();
         withNulls.scalar(
                 "array_position(anycompatiblearray, anycompatible, int4?) int4",
@@ -102,6 +106,25 @@ public final class ArrayFunctions {
                         Math.max(first, a.int4Or(2, Integer.MIN_VALUE)), first + array.size())
                 .filter(at -> isWanted(a, array.get(at)))
                 .boxed();
+    }
+
+    /// The number of thresholds up to the value, if they are sorted.
+    private static long bucket(Arguments a) {
+        List<@Nullable Object> thresholds = a.array(1).elements();
+        if (a.array(1).dimensions().size() > 1)
+            throw new SqlException(
+                    SqlState.ARRAY_SUBSCRIPT_ERROR, "thresholds must be one-dimensional array");
+        if (thresholds.stream().anyMatch(Objects::isNull))
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "thresholds array must not contain NULLs");
+        int low = 0;
+        for (int high = thresholds.size(); low < high; ) {
+            int middle = (low + high) / 2;
+            if (Values.compareNullsLast(a.type(0), a.value(0), thresholds.get(middle)) < 0)
+                high = middle;
+            else low = middle + 1;
+        }
+        return low;
     }
 
     private static String join(Arguments a) {

@@ -28,6 +28,7 @@ import io.capstan.sql.function.text.ByteaFunctions;
 import io.capstan.sql.function.text.FormatFunctions;
 import io.capstan.sql.function.text.SearchFunctions;
 import io.capstan.sql.function.text.TextFunctions;
+import io.capstan.sql.function.text.UnicodeFunctions;
 
 /// All functions and operators that need neither the catalog nor the session's state.
 public final class BuiltIns {
@@ -47,6 +48,7 @@ public final class BuiltIns {
         FormatFunctions.register(registry);
         ByteaFunctions.register(registry);
         BitFunctions.register(registry);
+        UnicodeFunctions.register(registry);
         NetworkFunctions.register(registry);
         RangeFunctions.register(registry);
         PatternFunctions.register(registry);

@@ -1,5 +1,7 @@
 package io.capstan.sql.function.builtin;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionRegistry;
@@ -22,7 +24,11 @@ final class GeneralFunctions {
         registry.volatileResult()
                 .scalar(
                         "random() float8",
-                        a -> (double) (a.context().randomLong() >>> 11) * 0x1p-53);
+                        a ->
+                                a.context().seededRandom().hasSeed()
+                                        ? a.context().seededRandom().next()
+                                        : (double) (a.context().randomLong() >>> 11) * 0x1p-53);
+        registry.volatileResult().scalar("setseed(float8) void", GeneralFunctions::setSeed);
         registry.volatileResult().scalar("gen_random_uuid() uuid", a -> randomUuid(a.context()));
     }
 
@@ -44,6 +50,15 @@ final class GeneralFunctions {
     }
 
     /// Version 4, variant 2.
+    private static String setSeed(Arguments a) {
+        if (!(Math.abs(a.float8(0)) <= 1))
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "setseed parameter " + a.formatted(0) + " is out of allowed range [-1,1]");
+        a.context().seededRandom().setSeed(a.float8(0));
+        return "";
+    }
+
     private static UUID randomUuid(FunctionContext context) {
         return new UUID(
                 (context.randomLong() & ~0xf000L) | 0x4000,

@@ -16,9 +16,11 @@ import io.capstan.sql.type.json.Json;
 import io.capstan.sql.type.json.JsonParser;
 import io.capstan.sql.type.json.JsonText;
 import io.capstan.sql.type.time.DateTimeText;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Turns SQL values into JSON text, with the spacing of PostgreSQL's `json` functions. The `jsonb`
@@ -31,8 +33,12 @@ public final class JsonConstruction {
         both(stable, "to_T(anyelement) T", a -> value(a, 0));
         both(stable.acceptingNulls(), "T_build_array(any...?) T", JsonConstruction::buildArray);
         both(stable.acceptingNulls(), "T_build_object(any...?) T", JsonConstruction::buildObject);
-        stable.scalar("row_to_json(record) json", a -> value(a, 0));
-        stable.scalar("array_to_json(anyarray) json", a -> value(a, 0));
+        stable.scalar("row_to_json(record, bool?) json", JsonConstruction::inLines);
+        stable.scalar("array_to_json(anyarray, bool?) json", JsonConstruction::inLines);
+        both(registry, "T_object(text[]) T", JsonConstruction::ofPairs);
+        both(registry, "T_object(text[], text[]) T", JsonConstruction::ofKeysAndValues);
+        registry.scalar(
+                "json_strip_nulls(json) json", a -> withoutNulls(a.text(0).strip(), a.context()));
     }
 
     public static String value(Arguments a, int index) {
@@ -62,6 +68,72 @@ public final class JsonConstruction {
     public static Json parse(String text, TypeContext context) {
         context.reserveValue(ValueEstimates.ofParsed(text));
         return JsonParser.parse(text);
+    }
+
+    /// On request, each member or element of the outermost level gets a line.
+    private static String inLines(Arguments a) {
+        String json = value(a, 0);
+        if (!a.has(1) || !a.bool(1)) return json;
+        boolean isObject = json.startsWith("{");
+        return JsonParser.children(json).stream()
+                .map(child ->
+                        (isObject ? JsonText.quote(child.getKey()) + ":" : "") + child.getValue())
+                .collect(Collectors.joining(",\n ", isObject ? "{" : "[", isObject ? "}" : "]"));
+    }
+
+    private static String ofPairs(Arguments a) {
+        ArrayValue pairs = a.array(0);
+        requireShape(pairs.dimensions().size() <= 2, "wrong number of array subscripts");
+        requireShape(
+                pairs.dimensions().size() < 2 || pairs.dimensions().getLast().length() == 2,
+                "array must have two columns");
+        requireShape(pairs.size() % 2 == 0, "array must have even number of elements");
+        return join(
+                new StringJoiner(", ", "{", "}"),
+                pairs.size() / 2,
+                i -> textMember(pairs.elements().get(2 * i), pairs.elements().get(2 * i + 1)));
+    }
+
+    private static String ofKeysAndValues(Arguments a) {
+        int dimensions = a.array(0).dimensions().size();
+        requireShape(
+                dimensions <= 1 && dimensions == a.array(1).dimensions().size(),
+                "wrong number of array subscripts");
+        requireShape(a.array(0).size() == a.array(1).size(), "mismatched array dimensions");
+        return join(
+                new StringJoiner(", ", "{", "}"),
+                a.array(0).size(),
+                i -> textMember(a.array(0).elements().get(i), a.array(1).elements().get(i)));
+    }
+
+    private static String textMember(@Nullable Object key, @Nullable Object value) {
+        if (key == null)
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for object key");
+        return JsonText.quote((String) key)
+                + " : "
+                + (value == null ? "null" : JsonText.quote((String) value));
+    }
+
+    private static void requireShape(boolean holds, String message) {
+        if (!holds) throw new SqlException(SqlState.ARRAY_SUBSCRIPT_ERROR, message);
+    }
+
+    private static String withoutNulls(String json, TypeContext context) {
+        if (json.startsWith("\"")) return JsonText.format(JsonParser.parse(json));
+        boolean isObject = json.startsWith("{");
+        if (!isObject && !json.startsWith("[")) return json;
+        context.checkInterrupt();
+        var out = new StringJoiner(",", isObject ? "{" : "[", isObject ? "}" : "]");
+        for (Map.Entry<String, String> child : JsonParser.children(json)) {
+            if (!isObject) out.add(withoutNulls(child.getValue(), context));
+            else if (!child.getValue().equals("null"))
+                out.add(
+                        JsonText.quote(child.getKey())
+                                + ":"
+                                + withoutNulls(child.getValue(), context));
+        }
+        return out.toString();
     }
 
     private static String buildArray(Arguments a) {

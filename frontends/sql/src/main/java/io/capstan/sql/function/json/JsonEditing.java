@@ -60,7 +60,31 @@ public final class JsonEditing {
                                 a.has(3) && a.bool(3)
                                         ? Change.INSERT_AFTER
                                         : Change.INSERT_BEFORE));
+        registry.acceptingNulls()
+                .scalar(
+                        "jsonb_set_lax(jsonb, text[], jsonb, bool?, text?) jsonb",
+                        JsonEditing::setLax);
         registry.scalar("jsonb_strip_nulls(jsonb) jsonb", a -> withoutNulls(a.jsonb(0)));
+    }
+
+    private static @Nullable Json setLax(Arguments a) {
+        if (a.isNull(0) || a.isNull(1) || (a.count() > 3 && a.isNull(3))) return null;
+        String treatment = a.count() > 4 ? a.textOr(4, "") : "use_json_null";
+        return switch (a.has(2) && !treatment.isEmpty() ? "use_json_null" : treatment) {
+            case "use_json_null" ->
+                    editPath(
+                            a,
+                            a.array(1),
+                            !a.has(3) || a.bool(3) ? Change.REPLACE_OR_ADD : Change.REPLACE);
+            case "delete_key" -> editPath(a, a.array(1), Change.DELETE);
+            case "return_target" -> a.jsonb(0);
+            case "raise_exception" ->
+                    throw new SqlException(
+                            SqlState.NULL_VALUE_NOT_ALLOWED, "JSON value must not be null");
+            default ->
+                    throw invalid(
+                            "null_value_treatment must be \"delete_key\", \"return_target\", \"use_json_null\", or \"raise_exception\"");
+        };
     }
 
     private static Json concatenate(Json a, Json b) {

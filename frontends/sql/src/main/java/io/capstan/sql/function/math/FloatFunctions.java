@@ -31,6 +31,7 @@ public final class FloatFunctions {
         unary(registry, "trunc", x -> x < 0 ? Math.ceil(x) : Math.floor(x));
         registerPowers(registry);
         registerTrigonometry(registry);
+        Trigonometry.register(registry);
     }
 
     private static void registerPowers(FunctionRegistry registry) {
@@ -90,8 +91,7 @@ public final class FloatFunctions {
                         a -> operation.applyAsDouble(a.float8(0), a.float8(1)));
     }
 
-    private static void unary(
-            FunctionRegistry registry, String name, DoubleUnaryOperator function) {
+    static void unary(FunctionRegistry registry, String name, DoubleUnaryOperator function) {
         registry.scalar(
                 name + "(float8) float8",
                 a -> {

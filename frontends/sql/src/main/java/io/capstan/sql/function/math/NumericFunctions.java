@@ -31,6 +31,8 @@ public final class NumericFunctions {
         binary(registry, "/", Numerics::divide);
         binary(registry, "%", Numerics::remainder);
         binary(registry, "div", Numerics::divideToInteger);
+        binary(registry, "gcd", (x, y) -> commonFactor(x, y, false));
+        binary(registry, "lcm", (x, y) -> commonFactor(x, y, true));
         unary(registry, "+", x -> x);
         unary(registry, "-", Numerics::negate);
         unary(registry, "abs", x -> Numerics.signum(x) < 0 ? Numerics.negate(x) : x);
@@ -147,6 +149,21 @@ public final class NumericFunctions {
 
     private static Number ifFinite(Number x, UnaryOperator<BigDecimal> function) {
         return x instanceof BigDecimal finite ? function.apply(finite) : x;
+    }
+
+    /// The greatest common divisor, or the least common multiple.
+    private static Number commonFactor(Number a, Number b, boolean multiple) {
+        if (!(a instanceof BigDecimal x) || !(b instanceof BigDecimal y)) return Double.NaN;
+        int scale = Math.max(x.scale(), y.scale());
+        BigInteger first = x.movePointRight(scale).toBigInteger().abs();
+        BigInteger second = y.movePointRight(scale).toBigInteger().abs();
+        BigInteger divisor = first.gcd(second);
+        return Numerics.check(
+                new BigDecimal(
+                        multiple && divisor.signum() != 0
+                                ? first.divide(divisor).multiply(second)
+                                : divisor,
+                        scale));
     }
 
     private static void unary(

@@ -53,6 +53,7 @@ final class Automaton {
             case RegexNode.Sequence(List<RegexNode> parts) -> sequence(parts, next, reversed);
             case RegexNode.Choice(List<RegexNode> branches) -> choice(branches, next, reversed);
             case RegexNode.Repetition repetition -> repetition(repetition, next, reversed);
+            case RegexNode.BackReference reference -> compile(reference.outline(), next, reversed);
             case RegexNode.Group group -> compile(group.body(), next, reversed);
             case RegexNode.Lookaround(RegexNode body, boolean behind, boolean expected) ->
                     add(new CheckAround(compile(body, ACCEPT, behind), behind, expected, next));

@@ -60,11 +60,18 @@ final class LikePatterns {
     static String similarToRegex(String pattern, String escape) {
         var out = new StringBuilder("^(?:");
         boolean inBrackets = false;
+        int separators = 0;
         for (var characters = withBackslashes(pattern, escape).codePoints().iterator();
                 characters.hasNext(); ) {
             int c = characters.nextInt();
             if (c != '\\') out.append(inBrackets ? Character.toString(c) : similarToRegex(c));
-            else if (characters.hasNext()) out.append(similarEscape(characters.nextInt()));
+            else if (characters.hasNext()) {
+                int escaped = characters.nextInt();
+                out.append(
+                        escaped == '"' && !inBrackets
+                                ? separator(separators++)
+                                : "\\" + Character.toString(escaped));
+            }
             inBrackets = inBrackets ? c != ']' : c == '[';
         }
         return out.append(")$").toString();
@@ -80,10 +87,14 @@ final class LikePatterns {
         };
     }
 
-    private static String similarEscape(int c) {
-        if (c == '"')
-            throw SqlException.unsupported("an escaped double quote in a SIMILAR pattern");
-        return "\\" + Character.toString(c);
+    /// `SUBSTRING` gives the part between two separators. What comes before it is as short as can
+    /// be.
+    private static String separator(int earlier) {
+        if (earlier > 1)
+            throw new SqlException(
+                    SqlState.INVALID_USE_OF_ESCAPE_CHARACTER,
+                    "SQL regular expression may not contain more than two escape-double-quote separators");
+        return earlier == 0 ? "){1,1}?(" : "){1,1}(?:";
     }
 
     private static char escaped(String pattern, int at) {

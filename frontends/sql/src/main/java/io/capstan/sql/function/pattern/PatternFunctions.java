@@ -5,9 +5,12 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.ByteaText;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Texts;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.ValueLimits;
+import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,9 +44,32 @@ public final class PatternFunctions {
                 a -> first(a, "").map(RegexMatch::groups).orElse(ArrayValue.EMPTY).get(1));
         registry.scalar(
                 "substring(text, text, text) text",
-                _ -> {
-                    throw SqlException.unsupported("SUBSTRING ... SIMILAR");
-                });
+                a ->
+                        new RegexSearch(
+                                        LikePatterns.similarToRegex(a.text(1), a.text(2)),
+                                        new RegexFlags(""),
+                                        a.text(0),
+                                        a.context())
+                                .matches(0)
+                                .findFirst()
+                                .map(RegexMatch::groups)
+                                .orElse(ArrayValue.EMPTY)
+                                .get(1));
+        registry.scalar(
+                "regexp_instr(text, text, int4?, int4?, int4?, text?, int4?) int4",
+                PatternFunctions::position);
+        registry.scalar("~~(bytea, bytea) bool", PatternFunctions::isLikeBytes);
+        registry.scalar("!~~(bytea, bytea) bool", a -> !isLikeBytes(a));
+        registry.scalar(
+                "like_escape(bytea, bytea) bytea",
+                a ->
+                        ByteaText.ofCharacters(
+                                LikePatterns.withBackslashes(characters(a, 0), characters(a, 1))));
+        FunctionRegistry texts = registry.forTypes("text", "bpchar");
+        texts.scalar("~<~(T, T) bool", a -> order(a) < 0);
+        texts.scalar("~<=~(T, T) bool", a -> order(a) <= 0);
+        texts.scalar("~>=~(T, T) bool", a -> order(a) >= 0);
+        texts.scalar("~>~(T, T) bool", a -> order(a) > 0);
         registry.scalar(
                 "regexp_like(text, text, text?) bool", a -> first(a, a.textOr(2, "")).isPresent());
         registry.scalar(
@@ -101,13 +127,43 @@ public final class PatternFunctions {
         return all(a, flags, 1).limit(flags.isGlobal() ? Long.MAX_VALUE : 1);
     }
 
+    private static int order(Arguments a) {
+        return Values.compare(
+                a.type(0).is(SqlType.BPCHAR) ? SqlType.BPCHAR : SqlType.TEXT,
+                a.value(0),
+                a.value(1));
+    }
+
+    private static boolean isLikeBytes(Arguments a) {
+        return LikePatterns.matches(characters(a, 0), characters(a, 1), a.context());
+    }
+
+    private static String characters(Arguments a, int index) {
+        return ByteaText.asCharacters(a.bytes(index));
+    }
+
     private static @Nullable String substring(Arguments a) {
-        int group = atLeast(0, a.int4Or(5, 0), "subexpr");
-        Optional<RegexMatch> match =
-                all(a, notGlobal(a.textOr(4, "")), a.int4Or(2, 1))
-                        .skip(atLeast(1, a.int4Or(3, 1), "n") - 1L)
-                        .findFirst();
-        return match.isPresent() ? match.get().group(group) : null;
+        return nth(a, 4).map(span -> a.text(0).substring(span.start(), span.end())).orElse(null);
+    }
+
+    private static long position(Arguments a) {
+        int side = a.int4Or(4, 0);
+        if (side != 0 && side != 1)
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "invalid value for parameter \"endoption\": " + side);
+        return nth(a, 5)
+                .map(span -> a.text(0).codePointCount(0, side == 0 ? span.start() : span.end()) + 1)
+                .orElse(0);
+    }
+
+    /// The number of the group follows the flags.
+    private static Optional<RegexMatch.Span> nth(Arguments a, int flagsIndex) {
+        int group = atLeast(0, a.int4Or(flagsIndex + 1, 0), "subexpr");
+        return all(a, notGlobal(a.textOr(flagsIndex, "")), a.int4Or(2, 1))
+                .skip(atLeast(1, a.int4Or(3, 1), "n") - 1L)
+                .findFirst()
+                .map(match -> match.spanOrWhole(group));
     }
 
     private static String replaceNth(Arguments a) {

@@ -8,9 +8,8 @@ record RegexFlags(String letters) {
     RegexFlags {
         for (int i = 0; i < letters.length(); i++) {
             char letter = letters.charAt(i);
-            if (letter == 'b' || letter == 'e')
-                throw SqlException.unsupported("regular expression option \"" + letter + "\"");
-            if ("gicnmpwsxtq".indexOf(letter) < 0)
+
+            if ("gicnmpwsxtqbe".indexOf(letter) < 0)
                 throw new SqlException(
                         SqlState.INVALID_PARAMETER_VALUE,
                         "invalid regular expression option: \"" + letter + "\"");
@@ -27,7 +26,15 @@ record RegexFlags(String letters) {
     }
 
     boolean isLiteral() {
-        return isOn("q", "");
+        return isOn("q", "be");
+    }
+
+    boolean isBasic() {
+        return isOn("b", "eq");
+    }
+
+    boolean isExtended() {
+        return isOn("e", "bq");
     }
 
     boolean ignoresSpaces() {

@@ -64,7 +64,10 @@ final class RegexGroups {
             case RegexNode.Repetition repetition ->
                     lastTurn(repetition, span)
                             .ifPresent(last -> divide(repetition.body(), last, found));
-            case RegexNode.OneOf _, RegexNode.Anchor _, RegexNode.Lookaround _ -> {}
+            case RegexNode.OneOf _,
+                    RegexNode.Anchor _,
+                    RegexNode.Lookaround _,
+                    RegexNode.BackReference _ -> {}
         }
     }
 
@@ -88,7 +91,7 @@ final class RegexGroups {
     }
 
     /// Neighbours without groups count as one part, unless their preferences differ.
-    private static List<RegexNode> merged(List<RegexNode> parts) {
+    static List<RegexNode> merged(List<RegexNode> parts) {
         List<RegexNode> merged = new ArrayList<>();
         List<RegexNode> plain = new ArrayList<>();
         Optional<Boolean> preference = Optional.empty();
@@ -162,15 +165,15 @@ final class RegexGroups {
                 + (first.prefersLongest().orElse(true) ? cuts.length() - 1 : cuts.nextSetBit(0));
     }
 
-    private boolean matches(RegexNode node, Span span) {
+    boolean matches(RegexNode node, Span span) {
         return ends(node, span).get(span.end() - span.start());
     }
 
-    private BitSet ends(RegexNode node, Span span) {
+    BitSet ends(RegexNode node, Span span) {
         return run(forwards, node, false).ends(span, _ -> false);
     }
 
-    private BitSet starts(RegexNode node, Span span) {
+    BitSet starts(RegexNode node, Span span) {
         return run(backwards, node, true).ends(span, _ -> false);
     }
 
@@ -181,6 +184,7 @@ final class RegexGroups {
     }
 
     private static boolean captures(RegexNode node) {
-        return node.contains(RegexNode.Group.class::isInstance);
+        return node.contains(
+                part -> part instanceof RegexNode.Group || part instanceof RegexNode.BackReference);
     }
 }

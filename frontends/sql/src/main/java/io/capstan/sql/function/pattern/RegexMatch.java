@@ -33,11 +33,25 @@ final class RegexMatch {
         return whole.end;
     }
 
+    RegexMatch withGroups(Map<Integer, Span> known) {
+        groups = known;
+        return this;
+    }
+
     @Nullable String group(int number) {
-        if (number == 0) return text.substring(whole.start, whole.end);
-        if (groups == null) groups = finder.within(whole);
-        Span span = groups.get(number);
+        Span span = span(number);
         return span == null ? null : text.substring(span.start, span.end);
+    }
+
+    /// As in PostgreSQL, the first group of an expression without groups is the whole match.
+    @Nullable Span spanOrWhole(int number) {
+        return span(number == 1 && finder.count == 0 ? 0 : number);
+    }
+
+    private @Nullable Span span(int number) {
+        if (number == 0) return whole;
+        if (groups == null) groups = finder.within(whole);
+        return groups.get(number);
     }
 
     /// The texts of all groups, or of the whole match if there are none.

@@ -37,13 +37,16 @@ sealed interface RegexNode {
     /// Capturing parentheses; number 0 is the whole expression.
     record Group(int number, RegexNode body) implements RegexNode {}
 
+    /// `\1`. `outline` matches all that the group can, wherever it stands.
+    record BackReference(int number, RegexNode outline, boolean ignoresCase) implements RegexNode {}
+
     /// `(?=a)`, `(?!a)`, `(?<=a)` or `(?<!a)`.
     record Lookaround(RegexNode body, boolean behind, boolean expected) implements RegexNode {}
 
     /// Whether the longest match is wanted or the shortest. The first part with a choice decides.
     default Optional<Boolean> prefersLongest() {
         return switch (this) {
-            case OneOf _, Anchor _, Lookaround _ -> Optional.empty();
+            case OneOf _, Anchor _, Lookaround _, BackReference _ -> Optional.empty();
             case Choice _ -> Optional.of(true);
             case Group group -> group.body.prefersLongest();
             case Repetition repetition when repetition.max == 0 -> Optional.empty();
@@ -57,11 +60,31 @@ sealed interface RegexNode {
         };
     }
 
+    /// The node without its groups and constraints.
+    default RegexNode outline() {
+        return switch (this) {
+            case OneOf _ -> this;
+            case Anchor _, Lookaround _ -> new Sequence(List.of());
+            case BackReference reference -> reference.outline;
+            case Group group -> group.body.outline();
+            case Repetition repetition ->
+                    new Repetition(
+                            repetition.body.outline(),
+                            repetition.min,
+                            repetition.max,
+                            repetition.greedy);
+            case Choice choice ->
+                    new Choice(choice.branches.stream().map(RegexNode::outline).toList());
+            case Sequence sequence ->
+                    new Sequence(sequence.parts.stream().map(RegexNode::outline).toList());
+        };
+    }
+
     /// Whether the test holds for this node or one within it, except within a lookaround.
     default boolean contains(Predicate<RegexNode> test) {
         return test.test(this)
                 || switch (this) {
-                    case OneOf _, Anchor _, Lookaround _ -> false;
+                    case OneOf _, Anchor _, Lookaround _, BackReference _ -> false;
                     case Group group -> group.body.contains(test);
                     case Repetition repetition ->
                             repetition.max != 0 && repetition.body.contains(test);

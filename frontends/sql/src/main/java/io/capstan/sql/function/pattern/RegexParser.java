@@ -4,17 +4,20 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses PostgreSQL's advanced regular expressions, except for back references and collating
-/// elements. An expression beyond a limit is refused as too complex.
+/// Parses PostgreSQL's advanced regular expressions. An expression beyond a limit is refused as too
+/// complex.
 final class RegexParser {
     private static final int MAX_LENGTH = 20_000;
     private static final int MAX_DEPTH = 50;
     private static final int MAX_GROUPS = 100;
     private static final int MAX_COUNT = 255;
+    private static final int MAX_REFERENCES = 16;
     private static final Pattern OPTIONS = Pattern.compile("\\(\\?([a-z]++)\\)");
     private static final Pattern COUNTS = Pattern.compile("\\{(\\d{1,9})(,?)(\\d{0,9})}");
 
@@ -23,14 +26,20 @@ final class RegexParser {
     private int at;
     private int groupCount;
     private int openLookarounds;
+    private int referenceCount;
+    private final Map<Integer, RegexNode> closedGroups = new TreeMap<>();
 
     RegexParser(String written, RegexFlags given) {
         if (written.length() > MAX_LENGTH) throw tooComplex();
         String pattern = given.isLiteral() ? written : withoutDirector(written);
         Matcher options = OPTIONS.matcher(pattern);
         boolean hasOptions = !given.isLiteral() && options.lookingAt();
-        this.pattern = hasOptions ? pattern.substring(options.end()) : pattern;
+        String body = hasOptions ? pattern.substring(options.end()) : pattern;
         this.flags = hasOptions ? new RegexFlags(given.letters() + options.group(1)) : given;
+        this.pattern =
+                flags.isBasic() || flags.isExtended()
+                        ? RegexDialects.advanced(body, flags.isBasic())
+                        : body;
     }
 
     /// `***:` announces an advanced expression, which all are here, and `***=` a literal one.
@@ -45,6 +54,10 @@ final class RegexParser {
         RegexNode root = choice(0);
         if (at < pattern.length()) throw invalid("parentheses () not balanced");
         return root;
+    }
+
+    boolean hasBackReferences() {
+        return referenceCount > 0;
     }
 
     int groupCount() {
@@ -125,7 +138,9 @@ final class RegexParser {
             return new RegexNode.Lookaround(body, opening.contains("<"), opening.endsWith("="));
         }
         if (accept("?:") || openLookarounds > 0) return upToParenthesis(depth);
-        return new RegexNode.Group(++groupCount, upToParenthesis(depth));
+        var group = new RegexNode.Group(++groupCount, upToParenthesis(depth));
+        closedGroups.put(group.number(), group);
+        return group;
     }
 
     private RegexNode upToParenthesis(int depth) {
@@ -143,8 +158,7 @@ final class RegexParser {
     }
 
     private IntPredicate bracketItem() {
-        if (accept("[.") || accept("[="))
-            throw SqlException.unsupported("a collating element in a regular expression");
+
         if (accept("[:")) {
             var name = new StringBuilder();
             while (!accept(":]")) name.appendCodePoint(next());
@@ -164,16 +178,37 @@ final class RegexParser {
     }
 
     private int bracketCharacter() {
+        for (String mark : List.of(".", "=")) {
+            if (!accept("[" + mark)) continue;
+            int element = next();
+            if (!accept(mark + "]"))
+                throw SqlException.unsupported("a named collating element in a regular expression");
+            return element;
+        }
         return accept("\\") ? escapedCharacter(next()) : next();
     }
 
     private RegexNode escape(int letter) {
-        if (letter >= '1' && letter <= '9' && letter - '0' <= groupCount && !atOctal(letter))
-            throw SqlException.unsupported("a back reference in a regular expression");
+        if (letter >= '1' && letter <= '9' && !atOctal(letter)) return backReference(letter - '0');
         RegexNode.Boundary boundary = CharacterClasses.boundary(letter);
         if (boundary != null) return new RegexNode.Anchor(boundary);
         IntPredicate set = CharacterClasses.escaped(letter);
         return set != null ? new RegexNode.OneOf(set) : literal(escapedCharacter(letter));
+    }
+
+    private RegexNode backReference(int firstDigit) {
+        int twoDigits =
+                Character.isDigit(peek(0))
+                        ? firstDigit * 10 + Character.digit(peek(0), 10)
+                        : Integer.MAX_VALUE;
+        if (twoDigits <= groupCount) at++;
+        else if (firstDigit < 8 && Character.digit(peek(0), 8) >= 0)
+            return literal(firstDigit * 8 + code(8, 1, 1));
+        int number = twoDigits <= groupCount ? twoDigits : firstDigit;
+        RegexNode group = closedGroups.get(number);
+        if (group == null || openLookarounds > 0) throw invalid("invalid backreference number");
+        if (++referenceCount > MAX_REFERENCES) throw tooComplex();
+        return new RegexNode.BackReference(number, group.outline(), flags.ignoresCase());
     }
 
     private int escapedCharacter(int letter) {

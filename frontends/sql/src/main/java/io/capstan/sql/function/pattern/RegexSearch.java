@@ -3,6 +3,7 @@ package io.capstan.sql.function.pattern;
 import io.capstan.sql.type.TypeContext;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds a regular expression in a text. Of the matches that start first, the longest or the
 /// shortest wins, as the expression prefers.
@@ -11,6 +12,7 @@ final class RegexSearch {
     private final boolean longest;
     private final RegexRun run;
     private final RegexGroups groups;
+    private final @Nullable BackReferences references;
 
     RegexSearch(String pattern, RegexFlags flags, String text, TypeContext context) {
         var parser = new RegexParser(pattern, flags);
@@ -19,21 +21,27 @@ final class RegexSearch {
         this.longest = root.prefersLongest().orElse(true);
         this.run = new RegexRun(new Automaton(root, false), text, context);
         this.groups = new RegexGroups(root, parser.groupCount(), text, context);
+        this.references =
+                parser.hasBackReferences() ? new BackReferences(root, text, groups, context) : null;
     }
 
     /// The matches that do not overlap, found as they are asked for.
     Stream<RegexMatch> matches(int from) {
         return Stream.iterate(
-                        run.find(from, longest),
-                        Optional::isPresent,
-                        last -> findAfter(last.orElseThrow()))
-                .map(span -> new RegexMatch(text, span.orElseThrow(), groups));
+                        find(from), Optional::isPresent, last -> findAfter(last.orElseThrow()))
+                .map(Optional::orElseThrow);
     }
 
-    private Optional<RegexMatch.Span> findAfter(RegexMatch.Span last) {
-        if (last.start() < last.end()) return run.find(last.end(), longest);
+    private Optional<RegexMatch> find(int from) {
+        return references != null
+                ? references.find(run, from)
+                : run.find(from, longest).map(span -> new RegexMatch(text, span, groups));
+    }
+
+    private Optional<RegexMatch> findAfter(RegexMatch last) {
+        if (last.start() < last.end()) return find(last.end());
         return last.end() == text.length()
                 ? Optional.empty()
-                : run.find(text.offsetByCodePoints(last.end(), 1), longest);
+                : find(text.offsetByCodePoints(last.end(), 1));
     }
 }

@@ -3,142 +3,215 @@ package io.capstan.sql.function.template;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.number.Floats;
+import io.capstan.sql.type.number.Integers;
 import io.capstan.sql.type.number.Numerics;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
-/// Prints a number by a template such as `FM999,990.00`. The digits are first laid out with one
-/// character for each `9`, `0` and point of the template, where a space is a digit that is left
-/// out.
+/// Prints a number by a [NumberTemplate]. Each `9`, `0` and point of the template is a *place*. The
+/// first places are padding, and the others take the characters of the rounded number.
 final class NumberPrinter {
-    private final List<TemplatePart> parts;
-    private final List<String> fields;
+    private static final int ROMAN_WIDTH = 15;
+    private static final List<String> ROMAN_SIGNS =
+            List.of("M", "CM", "D", "CD", "C", "XC", "L", "XL", "X", "IX", "V", "IV", "I");
+    private static final List<Integer> ROMAN_VALUES =
+            List.of(1000, 900, 500, 400, 100, 90, 50, 40, 10, 9, 5, 4, 1);
+
+    private final NumberTemplate template;
+    private final Number number;
+    private final boolean isFloat;
     private final StringBuilder out = new StringBuilder();
+    private final boolean fillMode;
     private final String blank;
-    private final boolean negative;
-    private final String digits;
-    private int printed;
-    private boolean started;
+
+    private String digits = "";
+    private boolean negative;
+    private int scale;
+    private int padding;
+
+    /// In fill mode, the last character of `digits` that a `9` prints; else -1.
+    private int lastRelevant = -1;
+
+    private int placeCount;
+    private int place;
+    private int nextDigit;
+    private boolean hasSign;
+    private boolean afterDigit;
+
+    /// As in PostgreSQL, the text ends where a place has no digit left.
+    private int end = Integer.MAX_VALUE;
 
     NumberPrinter(String template, Number number, boolean isFloat) {
-        List<TemplatePart> written = TemplatePart.ofNumber(template);
-        parts = isFloat ? withinPrecision(written, number) : written;
-        fields = parts.stream().map(part -> part.field().equals("D") ? "." : part.field()).toList();
-        blank = fields.contains("FM") ? "" : " ";
-        String places = places(fields);
-        int point = places.indexOf('.');
-        if (point != places.lastIndexOf('.'))
-            throw new SqlException(SqlState.SYNTAX_ERROR, "multiple decimal points");
-        int scale = point < 0 ? 0 : places.length() - point - 1;
-        // A float is rounded from its exact binary value, and keeps its sign if that gives zero.
-        boolean binary = isFloat && Double.isFinite(number.doubleValue());
-        Number rounded =
-                binary
-                        ? new BigDecimal(number.doubleValue())
-                                .setScale(scale, RoundingMode.HALF_EVEN)
-                        : Numerics.round(Numerics.of(number), scale, RoundingMode.HALF_UP);
-        negative =
-                binary ? Math.copySign(1, number.doubleValue()) < 0 : Numerics.signum(rounded) < 0;
-        digits =
-                rounded instanceof BigDecimal finite
-                        ? layOut(finite.abs(), places)
-                        : notFinite(rounded, places);
+        this.template = new NumberTemplate(template);
+        this.number = number;
+        this.isFloat = isFloat;
+        fillMode = this.template.has("FM");
+        blank = fillMode ? "" : " ";
     }
 
     String print() {
-        for (TemplatePart part : parts) {
+        if (template.has("EEEE")) return scientific();
+        if (template.has("RN")) digits = roman();
+        else layOut();
+        for (TemplatePart part : template.parts) {
             switch (part.field()) {
                 case "" -> out.append(part.text());
-                case "9", "0", ".", "D" -> printDigit();
-                case ",", "G" -> out.append(started ? "," : blank);
+                case "9", "0", ".", "D" -> printPlace(part.field().equals("0"));
+                case ",", "G" -> out.append(afterDigit ? "," : blank);
                 case "L" -> out.append(' ');
                 case "MI" -> out.append(negative ? "-" : blank);
                 case "PL" -> out.append(negative ? blank : "+");
                 case "SG" -> out.append(sign());
-                case "FM", "S", "PR" -> {}
-                default -> throw part.unsupported();
+                case "RN" ->
+                        out.repeat(blank, ROMAN_WIDTH - digits.length())
+                                .append(part.inCase(digits));
+                case "TH" -> out.append(part.inCase(ordinal()));
+                default -> {}
             }
         }
-        return out.toString();
+        return out.substring(0, Math.min(end, out.length()));
     }
 
-    /// Leaves out the places after the point for which a float has no reliable digits. As in
-    /// PostgreSQL, the text ends at the first of them that would have been printed.
-    private static List<TemplatePart> withinPrecision(List<TemplatePart> parts, Number number) {
-
-        int left =
-                (number instanceof Float ? Floats.FLOAT_DIGITS : Floats.DOUBLE_DIGITS)
-                        - (Double.isFinite(number.doubleValue())
-                                ? new BigDecimal(Math.rint(number.doubleValue())).precision()
-                                : "Infinity".length());
-        List<TemplatePart> kept = new ArrayList<>();
-        boolean afterPoint = false;
-        boolean fillMode = parts.stream().anyMatch(part -> part.field().equals("FM"));
-        for (TemplatePart part : parts) {
-            boolean isDigit = part.field().equals("9") || part.field().equals("0");
-            if (!afterPoint || !isDigit || left-- > 0) kept.add(part);
-            else if (!fillMode || part.field().equals("0")) break;
-            afterPoint |= part.field().equals(".") || part.field().equals("D");
-        }
-        return kept;
+    private void layOut() {
+        int integerPlaces = template.integerPlaces + template.shiftedPlaces;
+        String rounded = rounded();
+        negative = rounded.startsWith("-");
+        digits = rounded.substring(negative ? 1 : 0);
+        int integerDigits = digits.contains(".") ? digits.indexOf('.') : digits.length();
+        if (integerDigits > integerPlaces)
+            digits = "#".repeat(integerPlaces) + "." + "#".repeat(scale);
+        padding = Math.max(0, integerPlaces - integerDigits);
+        hasSign = template.has("MI", "SG") || (!template.has("PL", "S") && !negative && fillMode);
+        if (fillMode && template.has(".") && digits.contains("."))
+            lastRelevant =
+                    Math.max(
+                            digits.replaceFirst("0+$", "").length() - 1,
+                            Math.min(digits.length() - 1, template.endOfZeros - padding));
+        placeCount =
+                integerPlaces
+                        + scale
+                        + (template.has(".") ? 1 : 0)
+                        - (hasSign && padding == 0 ? 1 : 0);
     }
 
-    private String layOut(BigDecimal size, String places) {
-        String plain = size.toPlainString() + (places.endsWith(".") ? "." : "");
-        if (plain.length() > places.length()) return overflow(places);
-        char[] laidOut = (" ".repeat(places.length() - plain.length()) + plain).toCharArray();
-        int point = places.indexOf('.');
-        if (point >= 0 && blank.isEmpty()) {
-            for (int i = laidOut.length - 1; laidOut[i] == '0' && places.charAt(i) == '9'; i--)
-                laidOut[i] = ' ';
+    /// A float is rounded from its exact binary value, keeps its sign if that gives zero, and gets
+    /// no more digits than are reliable.
+    private String rounded() {
+        scale = template.fractionPlaces;
+        if (!isFloat) {
+            Number shifted =
+                    Numerics.multiply(
+                            Numerics.of(number), BigDecimal.TEN.pow(template.shiftedPlaces));
+            return Numerics.format(Numerics.round(shifted, scale, RoundingMode.HALF_UP));
         }
-        if (plain.startsWith("0.") && point + 1 < laidOut.length && laidOut[point + 1] != ' ')
-            laidOut[point - 1] = ' ';
-        for (int i = places.indexOf('0'); i >= 0 && laidOut[i] == ' '; i++) laidOut[i] = '0';
-        return new String(laidOut);
+        double value = number.doubleValue() * StrictMath.pow(10, template.shiftedPlaces);
+        int integerDigits =
+                Double.isFinite(value)
+                        ? new BigDecimal(Math.rint(value)).precision()
+                        : Double.toString(Math.abs(value)).length();
+        scale =
+                Math.clamp(
+                        (number instanceof Float ? Floats.FLOAT_DIGITS : Floats.DOUBLE_DIGITS)
+                                - integerDigits,
+                        0,
+                        scale);
+        if (!Double.isFinite(value)) return Double.toString(value);
+        return (Math.copySign(1, value) < 0 ? "-" : "")
+                + new BigDecimal(Math.abs(value))
+                        .setScale(scale, RoundingMode.HALF_EVEN)
+                        .toPlainString();
+    }
+
+    private void printPlace(boolean isZero) {
+        if (template.has("RN")) return;
+        boolean padsWithZero = template.firstZero >= 0 && place >= template.firstZero;
+        boolean isOnlyPoint = lastRelevant >= 0 && digits.charAt(lastRelevant) == '.';
+        boolean hidesZero =
+                template.firstZero < 0 && nextDigit == 0 && digits.startsWith("0") && scale != 0;
+        if (!hasSign && (place >= padding || padsWithZero) && (!hidesZero || isOnlyPoint))
+            printLeadingSign();
+        afterDigit = false;
+        if (place < padding) {
+            out.append(padsWithZero ? "0" : blank);
+            afterDigit = padsWithZero;
+        } else {
+            if (digits.startsWith(".", nextDigit)) out.append('.');
+            else if (hidesZero) out.append(isOnlyPoint ? "0" : blank);
+            else if (isZero || lastRelevant < 0 || nextDigit <= lastRelevant) printDigit();
+            nextDigit = Math.min(nextDigit + 1, digits.length());
+        }
+        if (++place == placeCount && lastRelevant != nextDigit) printTrailingSign();
     }
 
     private void printDigit() {
-        char digit = digits.charAt(printed++);
-        if (digit != ' ' && !started) out.append(signBefore());
-        started |= digit != ' ';
-        boolean endsWithPoint = digit == '.' && printed == digits.length() && !digits.contains("#");
-        if (!endsWithPoint) out.append(digit == ' ' ? blank : String.valueOf(digit));
-        if (printed == digits.length()) out.append(signAfter());
+        if (nextDigit == digits.length()) end = Math.min(end, out.length());
+        else out.append(digits.charAt(nextDigit));
+        afterDigit = true;
     }
 
-    private String signBefore() {
-        if (fields.contains("S")) return signFollowsDigits() ? "" : sign();
-        if (fields.contains("MI") || fields.contains("SG")) return "";
-        return !negative ? blank : fields.contains("PR") ? "<" : "-";
+    private boolean signFollows() {
+        return template.has("S")
+                && (template.placesBeforeSign < 0
+                        || template.placesBeforeSign
+                                == template.integerPlaces + template.shiftedPlaces);
     }
 
-    private String signAfter() {
-        if (fields.contains("PR")) return negative ? ">" : blank;
-        return fields.contains("S") && signFollowsDigits() ? sign() : "";
+    private void printLeadingSign() {
+        if (signFollows()) return;
+        out.append(template.has("S") ? sign() : !negative ? blank : template.has("PR") ? "<" : "-");
+        hasSign = true;
     }
 
-    private boolean signFollowsDigits() {
-        return !places(fields.subList(0, fields.indexOf("S"))).isEmpty();
+    private void printTrailingSign() {
+        if (template.has("PR") && hasSign) out.append(negative ? ">" : blank);
+        else if (signFollows()) out.append(sign());
     }
 
     private String sign() {
         return negative ? "-" : "+";
     }
 
-    private static String places(List<String> fields) {
-        return fields.stream().filter("90."::contains).collect(Collectors.joining());
+    private String ordinal() {
+        if (template.has("RN", ".") || digits.startsWith("#") || negative) return "";
+        if (!Character.isDigit(digits.charAt(0)))
+            throw new SqlException(
+                    SqlState.INVALID_TEXT_REPRESENTATION, "\"" + digits + "\" is not a number");
+        if (digits.matches(".*1.")) return "th";
+        return digits.endsWith("1")
+                ? "st"
+                : digits.endsWith("2") ? "nd" : digits.endsWith("3") ? "rd" : "th";
     }
 
-    private static String notFinite(Number value, String places) {
-        if (Numerics.isNaN(value)) throw SqlException.unsupported("to_char of NaN");
-        return overflow(places);
+    private String roman() {
+        double rest =
+                isFloat ? Math.rint(number.doubleValue()) : Math.floor(number.doubleValue() + 0.5);
+        if (!(rest >= 1 && rest < 4000)) return "#".repeat(ROMAN_WIDTH);
+        var text = new StringBuilder();
+        for (int i = 0; i < ROMAN_VALUES.size(); i++) {
+            for (; rest >= ROMAN_VALUES.get(i); rest -= ROMAN_VALUES.get(i))
+                text.append(ROMAN_SIGNS.get(i));
+        }
+        return text.toString();
     }
 
-    private static String overflow(String places) {
-        return places.replace('9', '#').replace('0', '#');
+    private String scientific() {
+        int places = template.fractionPlaces;
+        if (!(Numerics.of(number) instanceof BigDecimal decimal))
+            return " " + "#".repeat(template.integerPlaces) + "." + "#".repeat(places + 4);
+        BigDecimal value =
+                isFloat
+                        ? new BigDecimal(
+                                number.doubleValue(),
+                                new MathContext(places + 1, RoundingMode.HALF_EVEN))
+                        : decimal;
+        int exponent = value.signum() == 0 ? 0 : value.precision() - value.scale() - 1;
+        return (value.signum() < 0 ? "" : " ")
+                + value.scaleByPowerOfTen(-exponent)
+                        .setScale(places, RoundingMode.HALF_UP)
+                        .toPlainString()
+                + (exponent < 0 ? "e" : "e+")
+                + Integers.padded(exponent, 2);
     }
 }

@@ -20,6 +20,18 @@ public final class TemplateFunctions {
                 .scalar(
                         "to_char(T, text) text",
                         a -> new NumberPrinter(a.text(1), a.number(0), true).print());
+        stable.scalar(
+                "to_number(text, text) numeric",
+                a -> new NumberReader(a.text(0), a.text(1)).read());
+        registry.volatileResult()
+                .scalar(
+                        "timeofday() text",
+                        a ->
+                                new DateTimePrinter(
+                                                DateTimes.fromUnixMicros(
+                                                        a.context().clockUnixMicros()),
+                                                a.context().timeZone())
+                                        .print("Dy Mon DD HH24:MI:SS.US YYYY TZ"));
         stable.scalar("to_char(timestamp, text) text", a -> printTimestamp(a, null));
         stable.scalar(
                 "to_char(timestamptz, text) text", a -> printTimestamp(a, a.context().timeZone()));

@@ -1,7 +1,5 @@
 package io.capstan.sql.function.text;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -9,10 +7,10 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.ByteaText;
 import io.capstan.sql.type.Texts;
-import io.capstan.sql.type.Utf8;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -31,15 +29,34 @@ public final class ByteaFunctions {
         registry.alias("substring", "substr");
         registry.scalar(
                 "position(bytea, bytea) int4",
-                a ->
-                        SearchFunctions.position(
-                                asCharacters(a.bytes(0)), asCharacters(a.bytes(1)), a.context()));
+                a -> SearchFunctions.position(characters(a, 0), characters(a, 1), a.context()));
         registry.scalar("get_byte(bytea, int4) int4", a -> a.bytes(0).at(index(a)) & 0xffL);
         registry.scalar("set_byte(bytea, int4, int4) bytea", ByteaFunctions::setByte);
         registry.scalar("encode(bytea, text) text", a -> encode(a.bytes(0), a.text(1)));
         registry.scalar("decode(text, text) bytea", a -> decode(a.text(0), a.text(1)));
-        registry.scalar("convert_to(text, name) bytea", a -> Bytes.utf8(inUtf8(a).text(0)));
-        registry.scalar("convert_from(bytea, name) text", a -> Utf8.decode(inUtf8(a).bytes(0)));
+        registry.scalar(
+                "ltrim(bytea, bytea) bytea",
+                a -> ByteaText.ofCharacters(TextFunctions.trimStart(characters(a, 0), trimmed(a))));
+        registry.scalar(
+                "rtrim(bytea, bytea) bytea",
+                a -> ByteaText.ofCharacters(TextFunctions.trimEnd(characters(a, 0), trimmed(a))));
+        registry.scalar(
+                "btrim(bytea, bytea) bytea",
+                a ->
+                        ByteaText.ofCharacters(
+                                TextFunctions.trimEnd(
+                                        TextFunctions.trimStart(characters(a, 0), trimmed(a)),
+                                        trimmed(a))));
+        registry.scalar(
+                "overlay(bytea, bytea, int4, int4?) bytea",
+                a ->
+                        ByteaText.ofCharacters(
+                                TextFunctions.overlay(
+                                        characters(a, 0),
+                                        characters(a, 1),
+                                        a.int8(2) - 1,
+                                        a.int4Or(3, a.bytes(1).length()))));
+        Encodings.register(registry);
         registry.scalar("md5(text) text", a -> digest("MD5", Bytes.utf8(a.text(0))).hex());
         registry.scalar("md5(bytea) text", a -> digest("MD5", a.bytes(0)).hex());
         for (int bits : List.of(224, 256, 384, 512))
@@ -70,8 +87,14 @@ public final class ByteaFunctions {
         return a.int4(1);
     }
 
-    private static String asCharacters(Bytes bytes) {
-        return new String(bytes.toArray(), ISO_8859_1);
+    private static BitSet trimmed(Arguments a) {
+        var values = new BitSet();
+        characters(a, 1).chars().forEach(values::set);
+        return values;
+    }
+
+    private static String characters(Arguments a, int index) {
+        return ByteaText.asCharacters(a.bytes(index));
     }
 
     private static String encode(Bytes bytes, String encoding) {
@@ -102,12 +125,6 @@ public final class ByteaFunctions {
         } catch (IllegalArgumentException _) {
             throw invalid("invalid symbol found while decoding base64 sequence");
         }
-    }
-
-    private static Arguments inUtf8(Arguments a) {
-        if (!a.text(1).replace("-", "").equalsIgnoreCase("utf8"))
-            throw SqlException.unsupported("encoding \"" + a.text(1) + "\"");
-        return a;
     }
 
     private static Bytes digest(String algorithm, Bytes bytes) {

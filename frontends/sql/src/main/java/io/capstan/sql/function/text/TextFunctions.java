@@ -90,7 +90,7 @@ public final class TextFunctions {
         return length;
     }
 
-    private static String overlay(String text, String replacement, long from, int length) {
+    static String overlay(String text, String replacement, long from, int length) {
         return Texts.slice(text, 0, checkLength(from))
                 + replacement
                 + Texts.slice(text, Integers.checkInt4(from + length + 1) - 1, Long.MAX_VALUE);
@@ -102,14 +102,14 @@ public final class TextFunctions {
         return characters;
     }
 
-    private static String trimStart(String text, BitSet characters) {
+    static String trimStart(String text, BitSet characters) {
         int start = 0;
         while (start < text.length() && characters.get(text.codePointAt(start)))
             start = text.offsetByCodePoints(start, 1);
         return text.substring(start);
     }
 
-    private static String trimEnd(String text, BitSet characters) {
+    static String trimEnd(String text, BitSet characters) {
         int end = text.length();
         while (end > 0 && characters.get(text.codePointBefore(end)))
             end = text.offsetByCodePoints(end, -1);
