@@ -62,7 +62,6 @@ public final class SystemCatalog {
         all.add(ViewRules.pgRewrite());
         all.addAll(ExtensionTables.all());
         all.addAll(SummaryViews.all());
-        all.addAll(SummaryViews.all());
         all.addAll(TimeZoneViews.all());
         all.addAll(StandardRelationViews.all());
         all.addAll(StandardConstraintViews.all());

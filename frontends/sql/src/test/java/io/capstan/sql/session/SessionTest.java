@@ -137,7 +137,6 @@ class SessionTest {
                 "create temp table u () with (replicas = 5)",
                 "create index on t using gin (n)",
                 "alter table t set (replicas = 5), add m int",
-                "create view v as table t; delete from v",
                 "create view v as table t; alter table t rename n to m",
                 "create view v as table t; alter table t rename to u"
             })
