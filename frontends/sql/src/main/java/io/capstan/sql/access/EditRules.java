@@ -12,6 +12,7 @@ import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.SchemaObjectKind;
@@ -159,6 +160,11 @@ public final class EditRules {
                         "permission denied to create extension \"" + object.name() + '"');
         } else if (isTrigger(entry)) {
             wholeOf(entry).ifPresent(table -> access.require(table, SqlPrivilege.TRIGGER.bit()));
+            if (entry instanceof TriggerDefinition trigger && trigger.origin() == 0)
+                before.catalog()
+                        .entry(trigger.action().functionOid())
+                        .ifPresent(
+                                function -> access.require(function, SqlPrivilege.EXECUTE.bit()));
         } else if (schemaOid(entry) == 0) {
             requireOwnerOfWhole(entry);
         } else if (!now.hasByName(entry, Privilege.CREATE)) {

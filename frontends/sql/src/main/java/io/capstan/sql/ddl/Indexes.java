@@ -35,6 +35,7 @@ record Indexes(SchemaEdit edit) {
     Optional<SqlCatalog.TableIndex> create(Ddl.CreateIndex create) {
         refuseUnsupported(create);
         TableDefinition table = edit.requireStored(create.table());
+        edit.requireUnused(table, "CREATE INDEX");
         if (create.table().only()) edit.leaveChildrenOf(table.oid());
         if (create.concurrently() && table.isPartitioned())
             throw SqlErrors.of(

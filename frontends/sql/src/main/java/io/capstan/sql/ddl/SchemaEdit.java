@@ -323,8 +323,10 @@ final class SchemaEdit {
                 relation.name());
     }
 
-    /// Deferred foreign key checks refer to the table's present indexes.
+    /// Deferred checks refer to the table's present indexes, and so does a statement whose trigger
+    /// or function runs this one.
     void requireNoDeferredChecks(TableDefinition table, String command) {
+        requireUnused(table, command);
         if (!context.deferredChecks().involve(table.oid())) return;
         throw SqlErrors.of(
                         SqlState.OBJECT_IN_USE,
@@ -332,6 +334,15 @@ final class SchemaEdit {
                         command,
                         table.name())
                 .withHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
+    }
+
+    void requireUnused(TableDefinition table, String command) {
+        if (context.view().isUsedAround(table.oid()))
+            throw SqlErrors.of(
+                    SqlState.OBJECT_IN_USE,
+                    "cannot %s \"%s\" because it is being used by active queries in this session",
+                    command,
+                    table.name());
     }
 
     ProtocolRegistry protocols() {

@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.BuiltInTrigger;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.RoleName;
@@ -52,7 +53,10 @@ public final class ObjectNames {
                     FunctionInfo.find(objects, oid)
                             .map(FunctionInfo::name)
                             .map(Identifiers::quote)
-                            .or(() -> RoutineInfo.find(objects, oid).map(RoutineInfo::uniqueName));
+                            .or(() -> RoutineInfo.find(objects, oid).map(RoutineInfo::uniqueName))
+                            .or(() ->
+                                    BuiltInTrigger.withOid((int) oid)
+                                            .map(BuiltInTrigger::functionName));
             case REGPROCEDURE ->
                     FunctionInfo.find(objects, oid)
                             .map(FunctionInfo::nameWithTypes)

@@ -82,6 +82,7 @@ public final class SystemCatalog {
 
         // Triggers and views
         all.add(new AddedRows("pg_trigger", TriggerTables::pgTrigger));
+        all.add(new AddedRows("pg_proc", _ -> TriggerTables.pgProc()));
         all.add(new AddedRows("pg_constraint", TriggerTables::pgConstraint));
 
         // Tables

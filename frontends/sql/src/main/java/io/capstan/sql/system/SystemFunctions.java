@@ -71,7 +71,13 @@ public final class SystemFunctions {
                 "pg_relation_is_updatable(regclass, bool) int4",
                 (objects, a) ->
                         objects.relation(a.int8(0))
-                                .map(found -> (long) Updatability.operations(objects, found))
+                                .map(found ->
+                                        (long)
+                                                (Updatability.operations(objects, found)
+                                                        | (a.bool(1)
+                                                                ? TriggerTables.replacedOperations(
+                                                                        objects, found)
+                                                                : 0)))
                                 .or(() -> Optional.of(0L)));
         add(
                 "pg_column_is_updatable(regclass, int2, bool) bool",

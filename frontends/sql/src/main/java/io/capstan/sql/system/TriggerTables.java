@@ -10,10 +10,13 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.BuiltInTrigger;
 import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -79,6 +82,40 @@ final class TriggerTables {
                             .with("tgoldtable", action.oldTable())
                             .with("tgnewtable", action.newTable());
                 });
+    }
+
+    static Stream<AddedRows.Row> pgProc() {
+        return Stream.of(BuiltInTrigger.values())
+                .map(function ->
+                        new AddedRows.Row()
+                                .with("oid", function.oid())
+                                .with("proname", function.functionName())
+                                .with("pronamespace", CatalogObjects.PG_CATALOG.oid())
+                                .with("prokind", 'f')
+                                .with("proisstrict", false)
+                                .with("proretset", false)
+                                .with("provolatile", 'v')
+                                .with("pronargs", 0)
+                                .with("pronargdefaults", 0)
+                                .with("provariadic", 0)
+                                .with("prorows", 0f)
+                                .with("prorettype", SqlType.of(TypeKind.TRIGGER).oid())
+                                .with("proargtypes", List.of())
+                                .with("prosrc", function.functionName()));
+    }
+
+    /// The bits of `pg_relation_is_updatable` for the operations that triggers take the place of.
+    static int replacedOperations(CatalogObjects objects, RelationInfo view) {
+        SqlCatalog catalog = objects.catalog();
+        return (TriggerDefinition.replaces(catalog, view.oid(), WriteOperation.INSERT)
+                        ? Updatability.INSERT
+                        : 0)
+                | (TriggerDefinition.replaces(catalog, view.oid(), WriteOperation.UPDATE)
+                        ? Updatability.UPDATE
+                        : 0)
+                | (TriggerDefinition.replaces(catalog, view.oid(), WriteOperation.DELETE)
+                        ? Updatability.DELETE
+                        : 0);
     }
 
     /// The bits of `tgtype`.

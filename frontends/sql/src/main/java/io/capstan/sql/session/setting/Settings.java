@@ -205,7 +205,7 @@ public final class Settings {
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied to set parameter \"%s\"",
-                    Setting.LOG_MIN_DURATION.sqlName());
+                    name.toLowerCase(Locale.ROOT));
     }
 
     /// Throws unless new sessions can start with this value.

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ public final class StatementView {
 
     private @Nullable StatementMemory memory;
     private boolean isReading;
+    private final Set<Integer> usedTableOids = new TreeSet<>();
 
     /// For an outermost statement.
     public StatementView() {
@@ -69,8 +72,19 @@ public final class StatementView {
 
     /// The statement reads the table, now or later.
     public void reads(TableDefinition table) {
+        uses(table);
         isReading = true;
         if (earlier != null) earlier.computeIfAbsent(table.oid(), _ -> new TreeMap<>());
+    }
+
+    /// The statement relies on the table's definition until it ends.
+    public void uses(TableDefinition table) {
+        usedTableOids.add(table.oid());
+    }
+
+    public boolean isUsedAround(int tableOid) {
+        return enclosing != null
+                && (enclosing.usedTableOids.contains(tableOid) || enclosing.isUsedAround(tableOid));
     }
 
     /// The statement has read all its rows.

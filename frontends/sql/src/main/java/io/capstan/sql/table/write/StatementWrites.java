@@ -68,6 +68,7 @@ public final class StatementWrites {
         if (writesOutsideTransaction && !writers.isEmpty())
             throw SqlException.unsupported(
                     "writing a non-transactional table and another table in one statement");
+        context.view().uses(definition);
         context.transaction().dependOn(definition);
         var buffer = new WriteBuffer(context, definition, definition.storageIds());
         if (table.stored().hasDescendants())

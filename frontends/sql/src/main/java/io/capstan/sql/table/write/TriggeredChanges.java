@@ -55,6 +55,7 @@ final class TriggeredChanges {
                         .map(position -> table.definition().columns().get(position).name())
                         .toList();
 
+        context.view().uses(table.definition());
         group =
                 writes.triggers()
                         .beginPart(

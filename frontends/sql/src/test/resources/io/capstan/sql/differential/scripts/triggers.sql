@@ -370,3 +370,25 @@ begin
 end $$;
 do $$ begin for i in 46..49 loop insert into copies values (i); end loop; end $$;
 select * from copies where id > 30;
+
+-- A trigger can change the schema, but not that of a table in use.
+create function ddl() returns trigger language plpgsql as $$ begin execute tg_argv[0]; return new; end $$;
+create table d (a int);
+create trigger d before insert on d for each row execute function ddl('alter table d add b int');
+insert into d values (1);
+create or replace trigger d after insert on d for each row execute function ddl('drop table d');
+insert into d values (1);
+create or replace trigger d after insert on d for each row execute function ddl('truncate d');
+insert into d values (1);
+create or replace trigger d after insert on d for each row execute function ddl('create table if not exists d2 (a int)');
+insert into d values (1), (2);
+create or replace trigger d before truncate on d execute function ddl('insert into d2 select * from d');
+truncate d;
+table d2;
+create or replace trigger d after truncate on d execute function ddl('insert into d values (9)');
+truncate d;
+table d;
+create or replace trigger d before insert on d for each row execute function ddl('create index on d (a)');
+insert into d values (1);
+select tgfoid::regproc, proname from pg_trigger join pg_proc p on p.oid = tgfoid where tgname = 'z';
+select pg_relation_is_updatable('shouted', true), pg_relation_is_updatable('shouted', false);
