@@ -64,6 +64,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.2.4</jackson.version>
+    <icu.version>72.1</icu.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>

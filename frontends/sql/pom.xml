@@ -13,6 +13,8 @@
   <name>Capstan sql: parser, types, planner, tables and sessions</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
+    <!-- Indexes store its sort keys, so another version is another stored format. -->
+    <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><scope>test</scope></dependency>
   </dependencies>

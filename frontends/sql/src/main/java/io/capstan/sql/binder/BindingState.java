@@ -175,7 +175,8 @@ final class BindingState {
     }
 
     SlotValue newColumn(String table, String name, SqlType type) {
-        return new SlotValue(slots.allocate(), type, table, name, SqlException.NO_POSITION);
+        return new SlotValue(
+                slots.allocate(), type.ofColumn(), table, name, SqlException.NO_POSITION);
     }
 
     List<SlotValue> newColumns(String table, List<Column> columns) {

@@ -17,6 +17,7 @@ import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.CommonType;
 import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.CompositeValues;
@@ -34,7 +35,7 @@ record Coercions(
         Namespace namespace, ParameterTypes parameters, SlotAllocator slots, TypeUses typeUses) {
     Expression implicit(Operand operand, SqlType type) {
         return operand.type().is(type) && Objects.equals(operand.type().domain(), type.domain())
-                ? operand.value()
+                ? collated(operand.value(), type)
                 : convert(operand, type, CastContext.IMPLICIT)
                         .orElseThrow(() -> cannotCast(operand, type));
     }
@@ -43,8 +44,22 @@ record Coercions(
         return operands.stream().map(operand -> implicit(operand, type)).toList();
     }
 
+    /// Whatever sorts, hashes or looks up a value takes the collation from the value's type.
+    private static Expression collated(Expression value, SqlType type) {
+        if (Objects.equals(value.type().collation(), type.collation())) return value;
+        return value instanceof Constant constant
+                ? new Constant(constant.value(), value.type().withCollation(type.collation()))
+                : Conversion.collating(value, type.collation(), CastContext.IMPLICIT);
+    }
+
+    /// A cast keeps the collation of its operand, unless it is to a domain with one of its own.
     Expression explicit(Operand operand, SqlType type) {
-        return convert(operand, type, CastContext.EXPLICIT)
+        return convert(
+                        operand,
+                        type.collation() == null
+                                ? type.withCollation(operand.type().collation())
+                                : type,
+                        CastContext.EXPLICIT)
                 .orElseThrow(() -> cannotCast(operand, type));
     }
 
@@ -102,6 +117,9 @@ record Coercions(
     }
 
     private Expression comparable(Operand operand, String operator) {
+        Collation collation = operand.type().collation();
+        if (collation != null && collation.isConflict())
+            throw collation.mismatch().at(operand.position());
         if (!operand.type().isComparable()) {
             throw new SqlException(
                             SqlState.UNDEFINED_FUNCTION,
@@ -154,7 +172,7 @@ record Coercions(
         if (value.type().is(type)
                 && value.type().typmod() == type.typmod()
                 && Objects.equals(value.type().domain(), type.domain())) {
-            return Optional.of(value);
+            return Optional.of(context == CastContext.ASSIGNMENT ? value : collated(value, type));
         }
         return Casts.find(value.type(), type, context)
                 .map(cast -> new Conversion(value, cast, type, context));
@@ -198,7 +216,8 @@ record Coercions(
     private Expression giveType(Operand unknown, SqlType type) {
         try {
             if (unknown.value() instanceof Parameter parameter) {
-                return parameters.infer(parameter.number(), type.withoutTypmod());
+                return parameters.infer(
+                        parameter.number(), type.withoutTypmod().withCollation(null));
             }
             // Only the fields of an interval change how a literal is read.
             SqlType literalType =
@@ -220,7 +239,7 @@ record Coercions(
         Object value = TextFormat.parse(type, text, namespace.typeContext());
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);
-        typeUses.noteLiteral(position, value, type);
+        typeUses.noteLiteral(position, text, value, type);
         if (cast.isImmutable() || type.kind() == TypeKind.ENUM) {
             return constant;
         }

@@ -3,12 +3,15 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
@@ -214,14 +217,11 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     private Expression collate(Expr.Collate collate) {
-        Expression value = bind(collate.operand());
-        SqlType type = value.type().isArray() ? value.type().element() : value.type();
-        if (!type.isText() && !type.isUnknown()) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "collations are not supported by type " + value.type().displayName());
-        }
-        TypeResolver.checkCollation(collate.collation());
-        return value;
+        Expression value = coercions().textIfUnknown(operand(collate.operand()));
+        if (!value.type().isCollatable()) throw TypeResolver.notCollatable(value.type());
+        Collation collation = TypeResolver.collation(collate.collation(), scope.namespace());
+        state.noteObject(collation.oid());
+        state.typeUses.noteCollation(collate.collation(), collation);
+        return Conversion.collating(value, collation.explicit(), CastContext.EXPLICIT);
     }
 }

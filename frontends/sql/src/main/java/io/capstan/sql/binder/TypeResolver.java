@@ -6,6 +6,8 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TypeName;
+import io.capstan.sql.type.BuiltInCollation;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeNames;
 import io.capstan.sql.type.time.IntervalFields;
@@ -17,17 +19,29 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the type that a statement names.
 public final class TypeResolver {
-    private static final List<String> BYTE_ORDER_COLLATIONS =
-            List.of("default", "C", "POSIX", "ucs_basic");
 
     private TypeResolver() {}
 
-    /// Text is always ordered by its bytes, so any other collation is refused.
-    public static void checkCollation(QualifiedName collation) {
-        if (!BYTE_ORDER_COLLATIONS.contains(collation.name())) {
-            throw SqlException.unsupported("collation \"" + collation + "\"")
-                    .at(collation.position());
-        }
+    public static Collation collation(QualifiedName name, Namespace names) {
+        boolean mayBeBuiltIn = name.schema() == null || name.schema().equals("pg_catalog");
+        return names.collation(name.schema(), name.name())
+                .or(() ->
+                        mayBeBuiltIn
+                                ? BuiltInCollation.find(each -> each.name().equals(name.name()))
+                                        .map(BuiltInCollation::collation)
+                                : Optional.empty())
+                .orElseThrow(() ->
+                        SqlErrors.of(
+                                        SqlState.UNDEFINED_OBJECT,
+                                        "collation \"%s\" for encoding \"UTF8\" does not exist",
+                                        name)
+                                .at(name.position()));
+    }
+
+    public static SqlException notCollatable(SqlType type) {
+        return new SqlException(
+                SqlState.DATATYPE_MISMATCH,
+                "collations are not supported by type " + type.displayName());
     }
 
     public static SqlType resolve(TypeName type) {
@@ -49,8 +63,11 @@ public final class TypeResolver {
     /// The type of a column, an attribute or a domain.
     public static SqlType resolve(
             TypeName type, @Nullable QualifiedName collation, Namespace names) {
-        if (collation != null) checkCollation(collation);
-        return resolve(type, names);
+        SqlType plain = resolve(type, names);
+        if (collation == null) return plain;
+        Collation named = collation(collation, names);
+        if (!plain.isCollatable()) throw notCollatable(plain).at(collation.position());
+        return plain.withCollation(named.explicit()).ofColumn();
     }
 
     private static Optional<SqlType> find(TypeName type, Namespace names) {

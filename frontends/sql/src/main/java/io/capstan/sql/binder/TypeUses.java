@@ -1,9 +1,12 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,11 +20,12 @@ public final class TypeUses {
     public record Named(QualifiedName name, SqlType type) {}
 
     /// A string that was read as a value of a user's type.
-    public record Literal(int position, Object value, SqlType type) {}
+    public record Literal(int position, String text, Object value, SqlType type) {}
 
     private final List<Named> names = new ArrayList<>();
     private final List<Literal> literals = new ArrayList<>();
     private final Map<Integer, SqlType> rows = new TreeMap<>();
+    private final Map<QualifiedName, Integer> collations = new LinkedHashMap<>();
     private boolean any;
 
     /// How many views enclose what is being bound. Their texts are not the statement's.
@@ -44,9 +48,20 @@ public final class TypeUses {
         return Collections.unmodifiableMap(rows);
     }
 
-    void noteLiteral(int position, Object value, SqlType type) {
+    void noteCollation(QualifiedName name, Collation collation) {
+        if (collation.oid() < SqlCatalog.FIRST_USER_OID) return;
+        any = true;
+        if (viewDepth == 0) collations.put(name, collation.oid());
+    }
+
+    /// The oids of the user's collations, by their names.
+    public Map<QualifiedName, Integer> collations() {
+        return Collections.unmodifiableMap(collations);
+    }
+
+    void noteLiteral(int position, String text, Object value, SqlType type) {
         if (type.userType() != null && viewDepth == 0)
-            literals.add(new Literal(position, value, type));
+            literals.add(new Literal(position, text, value, type));
     }
 
     <T> T insideView(Supplier<T> binding) {

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.Extension;
+import io.capstan.sql.schema.ExtensionType;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.syntax.ObjectDdl;
@@ -49,6 +50,11 @@ record Extensions(SchemaEdit edit) {
         var installed =
                 new InstalledExtension(edit.newId(), schemaOid, create.name(), extension.version());
         edit.put(installed);
+        if (extension == Extension.CITEXT) {
+            if (edit.catalog().type(schemaOid, create.name()).isPresent())
+                throw TypeRules.duplicate(create.name());
+            edit.put(new ExtensionType(edit.newId(), edit.newId(), schemaOid, installed.oid()));
+        }
         new Comments(edit).replace(installed.oid(), 0, extension.comment());
     }
 

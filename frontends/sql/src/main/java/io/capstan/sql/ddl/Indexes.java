@@ -2,7 +2,6 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
-import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -113,17 +112,16 @@ record Indexes(SchemaEdit edit) {
 
     static IndexDefinition.Part part(
             IndexElement element, TableDefinition table, TableExpressions expressions) {
-        if (element.collation() != null) TypeResolver.checkCollation(element.collation());
+
         QualifiedName operatorClass = element.operatorClass();
         if (operatorClass != null && !OPERATOR_CLASSES.contains(operatorClass.name()))
             throw SqlException.unsupported("operator class \"" + operatorClass + "\"");
         String name = element.column();
-        if (name == null) {
+        Expr collated = Collations.keyOf(element, expressions, Clause.INDEX_EXPRESSION);
+        if (name == null || collated instanceof Expr.Collate) {
             RowExpression key =
                     immutable(
-                            expressions
-                                    .scope()
-                                    .value(element.key().expr(), Clause.INDEX_EXPRESSION),
+                            expressions.scope().value(collated, Clause.INDEX_EXPRESSION),
                             "expression");
             requireIndexable(key.type());
             return new IndexDefinition.Part(

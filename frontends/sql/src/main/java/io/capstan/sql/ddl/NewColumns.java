@@ -13,6 +13,7 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.ColumnDefinition;
 import io.capstan.sql.syntax.TypeName;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +47,12 @@ record NewColumns(SchemaEdit edit, int tableOid) {
     SqlType typeOf(ColumnDefinition written) {
         return serialType(written.type())
                 .orElseGet(() ->
-                        TypeResolver.resolve(
-                                written.type(), written.collation(), edit.context().names()));
+                        Collations.storable(
+                                edit,
+                                TypeResolver.resolve(
+                                        written.type(),
+                                        written.collation(),
+                                        edit.context().names())));
     }
 
     /// The columns of a table or view that has the result of a query.
@@ -64,7 +69,17 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         for (OutputColumn output : query.columns()) {
             int index = columns.size();
             String name = index < names.size() ? names.get(index) : output.name();
-            SqlType type = output.type();
+            Collation collation = output.type().collation();
+            if (collation != null && collation.isConflict())
+                throw Collation.indeterminate(
+                        "no collation was derived for column \""
+                                + name
+                                + "\" with collatable type "
+                                + output.type().displayName());
+            SqlType type =
+                    collation != null && collation.isByCodePoints() && !hasRowTypes
+                            ? output.type().withCollation(null)
+                            : output.type().ofColumn();
             TableColumn column = column(columns, index + 1, name, type);
             boolean isRecord =
                     type.relationOid() != 0

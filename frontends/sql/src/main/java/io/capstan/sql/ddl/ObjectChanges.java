@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.ExtensionType;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -66,6 +67,8 @@ record ObjectChanges(SchemaEdit edit) {
         if (new ObjectLookup(edit).withNameOf(renamed).isPresent())
             throw duplicate(renamed, old.schemaOid() != renamed.schemaOid());
         edit.put(renamed);
+        for (ExtensionType member : edit.catalog().objects(ExtensionType.class))
+            if (member.extensionOid() == old.oid()) edit.put(member.inSchema(renamed.schemaOid()));
     }
 
     private SqlException duplicate(SchemaObject object, boolean moved) {

@@ -3,12 +3,13 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.CreateTrigger;
+import io.capstan.sql.syntax.CollationDdl;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.PolicyDdl;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.TuningDdl;
-import io.capstan.sql.syntax.PolicyDdl;
 import io.capstan.sql.syntax.TypeDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
@@ -18,6 +19,7 @@ final class OpenStatements {
     static void run(Ddl.Open statement, SchemaEdit edit) {
         switch (statement) {
             // Types and collations
+            case CollationDdl collation -> new Collations(edit).run(collation);
             case TypeDdl type -> new TypeStatements(edit).run(type);
 
             // Routines

@@ -3,7 +3,6 @@ package io.capstan.sql.ddl;
 import io.capstan.core.Bytes;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
-import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -73,7 +72,8 @@ record PartitionDefinitions(SchemaEdit edit, TableDefinition table) {
                                     name))
                     .at(written.position());
         var expressions = new TableExpressions(edit, table);
-        RowExpression bound = expressions.scope().value(written, Clause.PARTITION_KEY);
+        Expr collated = Collations.keyOf(element, expressions, Clause.PARTITION_KEY);
+        RowExpression bound = expressions.scope().value(collated, Clause.PARTITION_KEY);
         StoredExpression stored = expressions.store(bound);
         for (int number : stored.columns())
             if (table.column(number).defaultValue() instanceof ColumnDefault.Generated)
@@ -88,12 +88,12 @@ record PartitionDefinitions(SchemaEdit edit, TableDefinition table) {
         if (stored.columns().isEmpty())
             throw invalidObject("cannot use constant expression as partition key");
         requireFittingType(bound.type(), strategy);
-        if (element.collation() != null) TypeResolver.checkCollation(element.collation());
+
         if (element.operatorClass() != null
                 && !element.operatorClass().name().equals(bound.type().name() + "_ops"))
             throw SqlException.unsupported(
                     "operator class \"" + element.operatorClass() + "\" in a partition key");
-        return name != null
+        return name != null && !(collated instanceof Expr.Collate)
                 ? IndexDefinition.Part.ascending(stored.columns().getFirst())
                 : IndexDefinition.Part.ascending(0).withKey(0, stored);
     }

@@ -126,7 +126,12 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.SetType set ->
                     new TypeChange(edit, table, SchemaEdit.requireColumn(table, set.column()))
                             .run(
-                                    TypeResolver.resolve(set.type(), edit.context().names()),
+                                    Collations.storable(
+                                            edit,
+                                            TypeResolver.resolve(
+                                                    set.type(),
+                                                    set.collation(),
+                                                    edit.context().names())),
                                     set.using());
             case AlterAction.AddIdentity add -> column(add.column()).addIdentity(add.identity());
             case AlterAction.SetIdentityOptions set -> column(set.column()).setIdentityOptions(set);

@@ -21,6 +21,7 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -93,7 +94,9 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
 
     private boolean keepsValues(SqlType type) {
         SqlType old = column.type().base();
-        if (type.domain() != null || !ForeignKeys.areStoredAlike(old, type)) return false;
+        if (type.domain() != null
+                || !Collation.areAlike(old, type)
+                || !ForeignKeys.areStoredAlike(old, type)) return false;
         if (type.isInteger()) return type.length() >= old.length();
         return type.typmod() < 0
                 || type.equals(old)

@@ -16,6 +16,7 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
 import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
@@ -86,6 +87,8 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
     private static List<Object> nameOf(SqlCatalog catalog, CatalogEntry entry) {
         return switch (entry) {
             case TypeDefinition type -> List.of(catalog.entry(type.schemaOid()), type.name());
+            case CollationDefinition collation ->
+                    List.of(catalog.entry(collation.schemaOid()), collation.name());
             case RelationDefinition relation ->
                     List.of(catalog.entry(relation.schemaOid()), relation.name());
             default -> List.of();
@@ -198,7 +201,8 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
     /// A stored expression has a cast wherever it has a literal or the name of a type.
     private StoredExpression rewritten(
             StoredExpression expression, Function<StatementBinder, RowScope> scope) {
-        if (!expression.sql().contains("::")) return expression;
+        if (!expression.sql().contains("::") && !expression.sql().contains(" COLLATE "))
+            return expression;
         String sql =
                 rewritten(
                         expression.sql(),
@@ -222,20 +226,39 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
             return sql; // A definition that is broken already must not block the statement.
         }
         TypeUses uses = binder.typeUses();
-        if (uses.names().isEmpty() && uses.literals().isEmpty() && uses.rows().isEmpty())
-            return sql;
+        if (uses.names().isEmpty()
+                && uses.collations().isEmpty()
+                && uses.literals().isEmpty()
+                && uses.rows().isEmpty()) return sql;
         CatalogTypes types = edit.catalog().types();
-        for (TypeUses.Named named : uses.names())
-            text.replaceQualifiedName(
-                    named.name().position(), types.current(named.type()).format());
+        // The binder may also have read other texts, such as policies, with positions of their own.
+        for (TypeUses.Named named : uses.names()) {
+            if (text.hasAt(
+                    named.name().position(),
+                    Objects.requireNonNullElse(named.name().schema(), named.name().name())))
+                text.replaceQualifiedName(
+                        named.name().position(), types.current(named.type()).format());
+        }
+        uses.collations()
+                .forEach((name, oid) ->
+                        types.collation(oid)
+                                .filter(_ ->
+                                        text.hasAt(
+                                                name.position(),
+                                                Objects.requireNonNullElse(
+                                                        name.schema(), name.name())))
+                                .ifPresent(collation ->
+                                        text.replaceQualifiedName(
+                                                name.position(), collation.sqlName())));
         for (TypeUses.Literal literal : uses.literals()) {
             SqlType type = types.current(literal.type());
             Object value =
                     Objects.requireNonNull(
                             CatalogTypes.carriedOver(literal.value(), literal.type(), type));
             String spelling = TextFormat.format(type, value, TypeContext.UTC);
-            if (!spelling.equals(
-                    TextFormat.format(literal.type(), literal.value(), TypeContext.UTC)))
+            if (text.hasAt(literal.position(), literal.text())
+                    && !spelling.equals(
+                            TextFormat.format(literal.type(), literal.value(), TypeContext.UTC)))
                 text.replaceName(literal.position(), Identifiers.quoteLiteral(spelling));
         }
         // A constructor comes before those that it contains.

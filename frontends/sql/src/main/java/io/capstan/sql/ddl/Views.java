@@ -48,6 +48,7 @@ record Views(SchemaEdit edit) {
                         name,
                         NewColumns.ofView(query, create.columns(), edit.allowsNewFormats()),
                         binder.typeUses().names().isEmpty()
+                                        && binder.typeUses().collations().isEmpty()
                                 ? create.queryText()
                                 : TypeMentions.qualified(edit, create.queryText()),
                         dependencies);

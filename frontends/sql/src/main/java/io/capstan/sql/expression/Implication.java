@@ -3,6 +3,7 @@ package io.capstan.sql.expression;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.Values;
@@ -178,7 +179,9 @@ public final class Implication {
         if (constant instanceof Boolean value && (operator.equals("=") || operator.equals("<>"))) {
             return test(subject, value == operator.equals("="));
         }
-        return subject instanceof Conversion cast && cast.cast().keepsValue()
+        return subject instanceof Conversion cast
+                        && cast.cast().keepsValue()
+                        && Collation.areAlike(cast.type(), cast.operand().type())
                 ? new Comparison(cast.operand(), operator, constant, type)
                 : new Comparison(subject, operator, constant, type);
     }

@@ -1,6 +1,7 @@
 package io.capstan.sql.function;
 
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +55,7 @@ public sealed interface DeclaredType {
 
     static DeclaredType parse(String name) {
         if (name.startsWith("any")) return Polymorphic.valueOf(name.toUpperCase(Locale.ROOT));
+        if (name.equals("citext")) return new Concrete(SqlType.of(TypeKind.CITEXT));
         return new Concrete(
                 TypeNames.resolve(name.replace("[]", ""), List.of(), name.endsWith("[]")));
     }

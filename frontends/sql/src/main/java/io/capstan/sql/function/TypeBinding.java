@@ -7,6 +7,7 @@ import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.CommonType;
 import io.capstan.sql.type.RangeTypes;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ final class TypeBinding {
 
     /// The range type of `anyrange` and `anymultirange`.
     private @Nullable SqlType range;
+
+    /// Signatures have `citext` without its oid and schema, which only an argument knows.
+    private SqlType citext = SqlType.of(TypeKind.CITEXT);
 
     private TypeBinding() {}
 
@@ -40,8 +44,10 @@ final class TypeBinding {
                             ? arguments.get(i)
                             : binding.concrete(parameter));
         }
-        return new ResolvedCall(
-                definition, List.copyOf(types), binding.result(signature.results()));
+        return CollatedCalls.adapt(
+                new ResolvedCall(
+                        definition, List.copyOf(types), binding.result(signature.results())),
+                arguments);
     }
 
     private boolean bindAll(Signature signature, List<SqlType> arguments) {
@@ -57,6 +63,8 @@ final class TypeBinding {
     }
 
     private boolean bind(DeclaredType parameter, SqlType argument) {
+        if (argument.kind() == TypeKind.CITEXT)
+            citext = argument.withoutDomains().scalar().withCollation(null);
         return switch (parameter) {
             case DeclaredType.Concrete(SqlType type) -> Casts.isImplicit(argument, type);
             case DeclaredType.Polymorphic.ANYRANGE ->
@@ -106,7 +114,8 @@ final class TypeBinding {
 
     private SqlType concrete(DeclaredType declared) {
         return switch (declared) {
-            case DeclaredType.Concrete(SqlType type) -> type;
+            case DeclaredType.Concrete(SqlType type) ->
+                    type.kind() == TypeKind.CITEXT && type.definition() == null ? citext : type;
             case DeclaredType.Polymorphic.ANYRANGE -> range();
             case DeclaredType.Polymorphic.ANYMULTIRANGE -> RangeTypes.multirangeOf(range());
             case DeclaredType.Polymorphic type ->

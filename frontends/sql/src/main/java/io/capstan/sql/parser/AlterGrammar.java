@@ -226,7 +226,8 @@ final class AlterGrammar {
 
     private static AlterAction setType(Tokens in, String column) {
         TypeName type = TypeGrammar.type(in);
-        in.refuse("collate", "ALTER COLUMN ... COLLATE");
-        return new AlterAction.SetType(column, type, ExpressionGrammar.after(in, "using"));
+        QualifiedName collation = in.accept("collate") ? NameGrammar.qualified(in) : null;
+        return new AlterAction.SetType(
+                column, type, collation, ExpressionGrammar.after(in, "using"));
     }
 }

@@ -31,7 +31,10 @@ final class KeywordCallGrammar {
             case "cast" -> cast(in);
             default -> {
                 if (in.at("collation", "for")) {
-                    throw in.unsupported("COLLATION FOR");
+                    int position = in.position();
+                    in.expect("collation", "for");
+                    Expr operand = in.parenthesized(ExpressionGrammar::expression);
+                    yield CallGrammar.builtIn("pg_collation_for", position, List.of(operand));
                 }
                 yield in.following().syntax().equals("(") ? beforeParenthesis(in) : null;
             }

@@ -83,6 +83,12 @@ public final class QueryText {
         }
     }
 
+    /// Whether the name or string at this position has this value.
+    public boolean hasAt(int position, String value) {
+        Integer index = indexByPosition.get(position);
+        return index != null && tokens.get(index).value().equals(value);
+    }
+
     /// Replaces the name at this position with all its parts.
     public void replaceQualifiedName(int position, String replacement) {
         Integer first = indexByPosition.get(position);

@@ -23,6 +23,7 @@ final class SchemaObjectGrammar {
             case "statistics" -> orReplace ? null : StatisticsGrammar.create(in);
             // Types and collations
             case "type" -> orReplace ? null : UserTypeGrammar.create(in);
+            case "collation" -> orReplace ? null : CollationGrammar.create(in);
             case "domain" -> orReplace ? null : DomainGrammar.create(in);
 
             // Routines
@@ -69,6 +70,7 @@ final class SchemaObjectGrammar {
                     case STATISTICS -> StatisticsGrammar.alter(in, name);
                     // Types and collations
                     case TYPE -> UserTypeGrammar.alter(in, name.name());
+                    case COLLATION -> CollationGrammar.alter(in, name.name());
                     case DOMAIN -> DomainGrammar.alter(in, name.name());
 
                     // Routines

@@ -3,6 +3,7 @@ package io.capstan.sql.plan;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class Columns {
 
     /// Whether values of the two types compare, hash and encode in the same way.
     static boolean sortAlike(SqlType one, SqlType other) {
+        if (!Collation.areAlike(one, other)) return false;
         return one.is(other)
                 || (one.isInteger() && other.isInteger())
                 || (isPlainText(one) && isPlainText(other));

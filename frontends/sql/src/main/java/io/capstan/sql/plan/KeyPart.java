@@ -3,6 +3,7 @@ package io.capstan.sql.plan;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 
 /// One column or expression of an index, as a query would write it.
@@ -40,6 +41,7 @@ sealed interface KeyPart {
                     && Columns.sortAlike(cast.type(), type)
                     && matches(cast.operand())) return true;
             return expression.type().is(type)
+                    && Collation.areAlike(expression.type(), type)
                     && ComputedIndex.canCompare(expression, source)
                     && expression.sql().equals(sql);
         }

@@ -128,7 +128,8 @@ final class Restrictions {
 
     /// `LIKE 'ab%'` lies between 'ab' and 'ac', because text is ordered by its bytes.
     private void addLikePrefix(Expression subject, Expression pattern, Conjunct condition) {
-        if (!Columns.isPlainText(column.type()) || !(pattern instanceof Constant(String text, _))) {
+        if (!Columns.sortAlike(column.type(), SqlType.TEXT)
+                || !(pattern instanceof Constant(String text, _))) {
             return;
         }
         int length =

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
@@ -17,6 +18,11 @@ public interface Namespace {
 
     /// The user's type or row type in `schema`, or in the search path if `schema` is null.
     default Optional<SqlType> type(@Nullable String schema, String name) {
+        return Optional.empty();
+    }
+
+    /// The user's collation in `schema`, or in the search path if `schema` is null.
+    default Optional<Collation> collation(@Nullable String schema, String name) {
         return Optional.empty();
     }
 

@@ -3,6 +3,7 @@ package io.capstan.sql.schema;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.relation.UserTypes;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.DomainType;
 import io.capstan.sql.type.EnumType;
@@ -64,7 +65,19 @@ public final class CatalogTypes {
 
     /// This catalog's version of the type, or the type itself if the catalog does not define it.
     public SqlType current(SqlType type) {
-        return type.userType() == null ? type : find(type.unsignedOid()).orElse(type);
+        SqlType found = type.userType() == null ? type : find(type.unsignedOid()).orElse(type);
+        Collation collation = type.collation();
+        return collation == null
+                ? found
+                : found.withCollation(collation(collation.oid()).orElse(collation));
+    }
+
+    /// The user's collation with this oid.
+    public Optional<Collation> collation(int oid) {
+        return entries.get(oid) instanceof CollationDefinition found
+                        && entries.get(found.schemaOid()) instanceof SchemaDefinition schema
+                ? Optional.of(found.collation(schema.name()))
+                : Optional.empty();
     }
 
     public SqlType of(TypeDefinition definition) {
@@ -111,9 +124,13 @@ public final class CatalogTypes {
 
     private static boolean hasUserTypes(List<TableColumn> columns) {
         for (TableColumn column : columns) {
-            if (column.type().userType() != null) return true;
+            if (needsLinking(column)) return true;
         }
         return false;
+    }
+
+    private static boolean needsLinking(TableColumn column) {
+        return column.type().userType() != null || column.type().collation() != null;
     }
 
     private int entryOid(SqlType type) {
@@ -142,7 +159,7 @@ public final class CatalogTypes {
 
     private List<TableColumn> linked(List<TableColumn> columns) {
         return columns.stream()
-                .map(column -> column.type().userType() == null ? column : linked(column))
+                .map(column -> needsLinking(column) ? linked(column) : column)
                 .toList();
     }
 
@@ -167,6 +184,7 @@ public final class CatalogTypes {
         return switch (definition) {
             case EnumDefinition labels ->
                     SqlType.of(TypeKind.ENUM, new EnumType(identity, labels.labels()));
+            case ExtensionType _ -> SqlType.of(TypeKind.CITEXT, new UserType.Opaque(identity));
             case DomainDefinition domain -> SqlType.of(new DomainType(identity, domain.base()));
             case CompositeDefinition composite -> composite(identity, 0, composite.attributes());
         };

@@ -52,7 +52,7 @@ public record CompositeDefinition(
     @Override
     public List<Dependency> dependencies() {
         return attributes.stream()
-                .map(attribute -> Dependency.on(attribute.type()))
+                .flatMap(attribute -> Dependency.onAll(attribute.type()))
                 .distinct()
                 .toList();
     }
@@ -61,7 +61,8 @@ public record CompositeDefinition(
     public Optional<Loss> without(Dependency dropped) {
         List<TableColumn> lost =
                 attributes.stream()
-                        .filter(attribute -> Dependency.on(attribute.type()).equals(dropped))
+                        .filter(attribute ->
+                                Dependency.onAll(attribute.type()).anyMatch(dropped::equals))
                         .toList();
         return lost.stream()
                 .findFirst()

@@ -65,9 +65,7 @@ public record DomainDefinition(
                                 Stream.ofNullable(defaultValue),
                                 checks.stream().map(CheckConstraint::condition))
                         .flatMap(expression -> expression.columns().stream());
-        return Stream.concat(Stream.of(Dependency.on(base)), used.map(Dependency::on))
-                .distinct()
-                .toList();
+        return Stream.concat(Dependency.onAll(base), used.map(Dependency::on)).distinct().toList();
     }
 
     @Override
@@ -77,7 +75,7 @@ public record DomainDefinition(
                         .filter(check -> check.condition().columns().contains(dropped.oid()))
                         .toList();
         if (lost.isEmpty()
-                || dropped.equals(Dependency.on(base))
+                || Dependency.onAll(base).anyMatch(dropped::equals)
                 || (defaultValue != null && defaultValue.columns().contains(dropped.oid())))
             return Optional.empty();
         return Optional.of(

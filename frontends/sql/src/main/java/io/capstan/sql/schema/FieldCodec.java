@@ -3,6 +3,7 @@ package io.capstan.sql.schema;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
@@ -18,6 +19,9 @@ final class FieldCodec {
     private static final int VALUE = 1;
     private static final int IDENTITY = 2;
     private static final int GENERATED = 3;
+
+    /// Added to the oid of a type that a collation follows.
+    private static final long HAS_COLLATION = 1L << 32;
 
     private FieldCodec() {}
 
@@ -50,11 +54,20 @@ final class FieldCodec {
     }
 
     static void writeType(WireWriter out, SqlType type) {
-        out.varint(type.unsignedOid()).i32(type.typmod());
+        Collation collation = type.collation();
+        out.varint(type.unsignedOid() | (collation == null ? 0 : HAS_COLLATION)).i32(type.typmod());
+        if (collation != null) CollationDefinition.writeUse(out, collation);
     }
 
     static SqlType readType(WireReader in) {
-        long oid = in.varint();
+        long header = in.varint();
+        SqlType type = readType(header & ~HAS_COLLATION, in);
+        return (header & HAS_COLLATION) == 0
+                ? type
+                : type.withStoredCollation(CollationDefinition.readUse(in));
+    }
+
+    private static SqlType readType(long oid, WireReader in) {
         if (oid >= SqlCatalog.FIRST_USER_OID)
             return SqlType.unlinked((int) oid).withTypmod(in.i32());
         return SqlType.byOid(oid)

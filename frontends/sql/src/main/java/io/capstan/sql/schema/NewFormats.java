@@ -25,6 +25,6 @@ public final class NewFormats {
     private static boolean anyIsNew(List<TableColumn> columns) {
         return columns.stream()
                 .map(column -> column.type().isArray() ? column.type().element() : column.type())
-                .anyMatch(type -> !EARLIER_TYPES.contains(type.oid()));
+                .anyMatch(type -> !EARLIER_TYPES.contains(type.oid()) || type.collation() != null);
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// A catalog entry of any other kind than a schema, relation or comment: a type, a routine, a
 /// trigger, or a fact about another object. A kind is an immutable record with value equality, and
@@ -26,6 +27,13 @@ public non-sealed interface SchemaObject extends CatalogEntry {
 
         public static Dependency onColumn(int relationOid, int column) {
             return new Dependency(relationOid, column, Strength.NORMAL);
+        }
+
+        /// On the type and on its collation.
+        public static Stream<Dependency> onAll(SqlType type) {
+            return Stream.concat(
+                    Stream.of(on(type)),
+                    Stream.ofNullable(type.collation()).map(collation -> on(collation.oid())));
         }
 
         /// Dependencies on built-in types are harmless, and nothing shows them.

@@ -10,6 +10,8 @@ final class SchemaObjectCodec {
     static SchemaObject read(int tag, int oid, WireReader in) {
         return switch (tag) {
             // 20 to 34: types and collations
+            case CollationDefinition.TAG -> CollationDefinition.read(oid, in);
+            case ExtensionType.TAG -> ExtensionType.read(oid, in);
             case EnumDefinition.TAG -> EnumDefinition.read(oid, in);
             case DomainDefinition.TAG -> DomainDefinition.read(oid, in);
             case CompositeDefinition.TAG -> CompositeDefinition.read(oid, in);

@@ -3,9 +3,10 @@ package io.capstan.sql.schema;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import java.util.List;
 
-/// A type that CREATE TYPE or CREATE DOMAIN has made. [CatalogTypes] turns it into a [SqlType].
+/// A type that CREATE TYPE, CREATE DOMAIN or an extension has made. [CatalogTypes] turns it into a
+/// [SqlType].
 public sealed interface TypeDefinition extends SchemaObject
-        permits EnumDefinition, DomainDefinition, CompositeDefinition {
+        permits EnumDefinition, DomainDefinition, CompositeDefinition, ExtensionType {
     int arrayOid();
 
     @Override

@@ -7,6 +7,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.function.builtin.BuiltIns;
+import io.capstan.sql.function.builtin.CitextFunctions;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.session.setting.Setting;
@@ -25,6 +26,7 @@ final class SessionFunctions {
     static final FunctionCatalog CATALOG =
             BuiltIns.CATALOG.with(registry -> {
                 SystemFunctions.register(registry);
+                CitextFunctions.register(registry);
                 registerIdentity(registry.stable());
                 registerSettings(registry);
                 registry.alias("uuid_generate_v4", "gen_random_uuid");

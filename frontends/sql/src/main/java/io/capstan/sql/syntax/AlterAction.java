@@ -21,7 +21,9 @@ public sealed interface AlterAction {
     record SetNotNull(String column, boolean notNull) implements AlterAction {}
 
     /// `SET DATA TYPE type [USING expression]`.
-    record SetType(String column, TypeName type, @Nullable Expr using) implements AlterAction {}
+    record SetType(
+            String column, TypeName type, @Nullable QualifiedName collation, @Nullable Expr using)
+            implements AlterAction {}
 
     /// ADD GENERATED ... AS IDENTITY.
     record AddIdentity(String column, ColumnDefinition.Identity identity) implements AlterAction {}

@@ -111,7 +111,17 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
         }
         String sql = expression(part.expression().sql());
         Expr parsed = Parser.parseExpression(sql);
-        return parsed instanceof Expr.FunctionCall || parsed instanceof Expr.Conditional
+        if (!(parsed instanceof Expr.Collate collate)) return keyText(sql, parsed);
+        String whole =
+                sql.startsWith("(") && sql.endsWith(")") ? sql.substring(1, sql.length() - 1) : sql;
+        int clause = whole.lastIndexOf(" COLLATE ");
+        return keyText(whole.substring(0, clause), collate.operand()) + whole.substring(clause);
+    }
+
+    private static String keyText(String sql, Expr parsed) {
+        return parsed instanceof Expr.FunctionCall
+                        || parsed instanceof Expr.Conditional
+                        || parsed instanceof Expr.ColumnRef
                 ? sql
                 : "(" + sql + ")";
     }

@@ -4,6 +4,7 @@ import static io.capstan.sql.type.SqlType.CHAR;
 import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.OID;
 
+import io.capstan.sql.schema.ExtensionType;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -171,7 +172,7 @@ final class Dependencies {
                     switch (each.strength()) {
                         case NORMAL -> NORMAL;
                         case AUTOMATIC -> AUTOMATIC;
-                        case INTERNAL -> INTERNAL;
+                        case INTERNAL -> object instanceof ExtensionType ? 'e' : INTERNAL;
                     });
     }
 

@@ -121,7 +121,27 @@ final class StandardRelationViews {
                 .column("interval_type", VARCHAR, ofType(TypeProperties::intervalFields))
                 .nulls(INT4, "interval_precision")
                 .nulls(NAME, "character_set_catalog", "character_set_schema", "character_set_name")
-                .nulls(NAME, "collation_catalog", "collation_schema", "collation_name")
+                .lookup(
+                        "collation_catalog",
+                        NAME,
+                        (objects, row) ->
+                                row.type().collation() == null
+                                        ? null
+                                        : objects.session().database())
+                .lookup(
+                        "collation_schema",
+                        NAME,
+                        (objects, row) ->
+                                CollationInfo.of(objects, row.type())
+                                        .map(found -> found.schema().name())
+                                        .orElse(null))
+                .lookup(
+                        "collation_name",
+                        NAME,
+                        (objects, row) ->
+                                CollationInfo.of(objects, row.type())
+                                        .map(CollationInfo::name)
+                                        .orElse(null))
                 .lookup(
                         "domain_catalog",
                         NAME,

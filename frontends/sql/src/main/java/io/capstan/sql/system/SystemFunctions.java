@@ -203,9 +203,7 @@ public final class SystemFunctions {
                                 .filter(type -> TypeProperties.operatorClass(type) == a.int8(0))
                                 .findFirst()
                                 .map(_ -> true));
-        add(
-                "pg_collation_is_visible(oid) bool",
-                (_, a) -> TypeTables.collation(a.int8(0)).map(_ -> true));
+        CollationInfo.register(registry);
     }
 
     private void addComments() {

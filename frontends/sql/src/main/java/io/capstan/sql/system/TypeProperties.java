@@ -1,6 +1,8 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +43,11 @@ final class TypeProperties {
     }
 
     static int collation(SqlType type) {
+        Collation own = type.collation();
+        if (own != null) return own.oid();
+        if (type.kind() == TypeKind.ARRAY_DOMAIN) return collation(type.element());
         return switch (type.kind()) {
-            case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE -> Oids.DEFAULT_COLLATION;
+            case TEXT, CITEXT, VARCHAR, BPCHAR, PG_NODE_TREE -> Oids.DEFAULT_COLLATION;
             case NAME -> Oids.C_COLLATION;
             default -> 0;
         };

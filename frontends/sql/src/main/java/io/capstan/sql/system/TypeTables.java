@@ -19,29 +19,21 @@ import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The tables of `pg_catalog` about the built-in types, collations and functions.
 final class TypeTables {
-    /// A collation. All of them compare code points.
-    record Collation(int oid, String name, @Nullable String locale) {}
-
-    private static final List<Collation> COLLATIONS =
-            List.of(
-                    new Collation(Oids.DEFAULT_COLLATION, "default", null),
-                    new Collation(Oids.C_COLLATION, "C", "C"),
-                    new Collation(Oids.POSIX_COLLATION, "POSIX", "POSIX"));
 
     private TypeTables() {}
 
     static List<SystemTable<?>> all() {
-        return List.of(pgType(), pgCollation(), pgOpclass(), pgProc(), pgLanguage());
-    }
-
-    static Optional<Collation> collation(long oid) {
-        return COLLATIONS.stream().filter(collation -> collation.oid() == oid).findFirst();
+        return List.of(
+                pgType(),
+                CollationInfo.pgCollation(),
+                CollationInfo.standardView(),
+                pgOpclass(),
+                pgProc(),
+                pgLanguage());
     }
 
     private static SystemTable<?> pgType() {
@@ -90,21 +82,6 @@ final class TypeTables {
                 .column("typdefaultbin", PG_NODE_TREE, TypeInfo::defaultSql)
                 .lookup("typdefault", TEXT, UserTypeTables::defaultText)
                 .nulls(ACLITEM.array(), "typacl")
-                .build();
-    }
-
-    private static SystemTable<?> pgCollation() {
-        return inPgCatalog("pg_collation", 3456, _ -> COLLATIONS.stream())
-                .column("oid", OID, Collation::oid)
-                .column("collname", NAME, Collation::name)
-                .constant("collnamespace", OID, Oids.PG_CATALOG)
-                .constant("collowner", OID, Oids.OWNER)
-                .column("collprovider", CHAR, row -> row.locale() == null ? 'd' : 'c')
-                .flags(true, "collisdeterministic")
-                .constant("collencoding", INT4, -1)
-                .column("collcollate", TEXT, Collation::locale)
-                .column("collctype", TEXT, Collation::locale)
-                .nulls(TEXT, "colliculocale", "collversion")
                 .build();
     }
 

@@ -234,7 +234,27 @@ final class UserTypeTables {
                         "character_set_catalog",
                         "character_set_schema",
                         "character_set_name")
-                .nulls(SqlType.NAME, "collation_catalog", "collation_schema", "collation_name")
+                .lookup(
+                        "collation_catalog",
+                        SqlType.NAME,
+                        (objects, row) ->
+                                type.apply(row).collation() == null
+                                        ? null
+                                        : objects.session().database())
+                .lookup(
+                        "collation_schema",
+                        SqlType.NAME,
+                        (objects, row) ->
+                                CollationInfo.of(objects, type.apply(row))
+                                        .map(found -> found.schema().name())
+                                        .orElse(null))
+                .lookup(
+                        "collation_name",
+                        SqlType.NAME,
+                        (objects, row) ->
+                                CollationInfo.of(objects, type.apply(row))
+                                        .map(CollationInfo::name)
+                                        .orElse(null))
                 .column(
                         "numeric_precision",
                         SqlType.INT4,

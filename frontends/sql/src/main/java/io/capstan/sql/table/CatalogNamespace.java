@@ -16,6 +16,7 @@ import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -30,6 +31,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
@@ -204,6 +206,17 @@ public final class CatalogNamespace implements Namespace {
                         .or(() ->
                                 builtIns.relation(schema == null ? SYSTEM_SCHEMA : schema, name)
                                         .map(UserTypes::rowOf));
+    }
+
+    @Override
+    public Optional<Collation> collation(@Nullable String schema, String name) {
+        return (schema == null ? searchPath : List.of(schema))
+                .stream()
+                        .flatMap(each -> catalog.schema(each).stream())
+                        .flatMap(each ->
+                                catalog.named(CollationDefinition.class, each.oid(), name).stream())
+                        .findFirst()
+                        .flatMap(found -> catalog.types().collation(found.oid()));
     }
 
     @Override

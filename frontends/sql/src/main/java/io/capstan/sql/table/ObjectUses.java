@@ -43,7 +43,9 @@ public final class ObjectUses {
                         table,
                         ObjectUse.Part.COLUMN,
                         column.number(),
-                        List.of(SchemaObject.Dependency.on(column.type()).oid()));
+                        SchemaObject.Dependency.onAll(column.type())
+                                .map(SchemaObject.Dependency::oid)
+                                .toList());
             if (anyObject) uses.addExpressions(table);
         }
         if (anyObject) names.catalog().storedQueries().forEach(uses::addQuery);

@@ -8,6 +8,7 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
@@ -46,6 +47,11 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
     @Override
     public Optional<SqlType> type(@Nullable String schema, String name) {
         return names.type(schema, name);
+    }
+
+    @Override
+    public Optional<Collation> collation(@Nullable String schema, String name) {
+        return names.collation(schema, name);
     }
 
     @Override

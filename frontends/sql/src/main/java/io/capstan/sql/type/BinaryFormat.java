@@ -55,6 +55,7 @@ public final class BinaryFormat {
             case FLOAT4 -> out.i32(Float.floatToIntBits((Float) value));
             case FLOAT8 -> out.i64(Double.doubleToLongBits((Double) value));
             case TEXT,
+                    CITEXT,
                     VARCHAR,
                     BPCHAR,
                     NAME,
@@ -99,6 +100,7 @@ public final class BinaryFormat {
             case FLOAT4 -> Float.intBitsToFloat(in.i32());
             case FLOAT8 -> Double.longBitsToDouble(in.i64());
             case TEXT,
+                    CITEXT,
                     VARCHAR,
                     BPCHAR,
                     NAME,

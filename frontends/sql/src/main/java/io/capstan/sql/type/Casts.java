@@ -98,6 +98,13 @@ public final class Casts {
     }
 
     private static Conversion fromText(SqlType from, SqlType to) {
+        if (to.kind() == TypeKind.CITEXT)
+            return Conversion.immutable(
+                    ASSIGNMENT,
+                    value -> from.is(SqlType.BPCHAR) ? Texts.unpad((String) value) : value);
+        if (from.kind() == TypeKind.CITEXT && to.isText())
+            return parsing(
+                    to.is(SqlType.TEXT) || to.is(SqlType.VARCHAR) ? IMPLICIT : ASSIGNMENT, to);
         if (to.is(SqlType.CHAR)) return parsing(ASSIGNMENT, to);
         if (to.is(SqlType.REGCLASS) && (from.is(SqlType.TEXT) || from.is(SqlType.VARCHAR)))
             return parsing(IMPLICIT, to);

@@ -60,7 +60,7 @@ public final class CommonType {
                             || (common.definition() != null && !type.is(common))))
                 common = common.isArray() ? SqlType.RECORD.array() : SqlType.RECORD;
         }
-        return common.isUnknown() ? SqlType.TEXT : common;
+        return (common.isUnknown() ? SqlType.TEXT : common).withCollation(Collation.common(given));
     }
 
     /// A domain stays only if all have it.

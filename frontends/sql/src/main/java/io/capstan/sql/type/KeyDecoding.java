@@ -53,7 +53,7 @@ public final class KeyDecoding {
         return switch (type.representation()) {
             case BOOLEAN, LONG, STRING, BYTES, UUID -> true;
             case DECIMAL, PADDED_STRING -> type.typmod() != SqlType.NO_TYPMOD;
-            case FLOAT, DOUBLE, INTERVAL, JSON, HANDLED, ARRAY, RECORD -> false;
+            case FLOAT, DOUBLE, INTERVAL, COLLATED, JSON, HANDLED, ARRAY, RECORD -> false;
         };
     }
 
@@ -74,7 +74,7 @@ public final class KeyDecoding {
             case STRING, PADDED_STRING -> bytes().utf8();
             case BYTES -> bytes();
             case UUID -> new UUID(fixed(0, Long.BYTES), fixed(0, Long.BYTES));
-            case INTERVAL, JSON, HANDLED, ARRAY, RECORD -> null;
+            case INTERVAL, COLLATED, JSON, HANDLED, ARRAY, RECORD -> null;
         };
     }
 

@@ -81,6 +81,7 @@ public final class KeyEncoding {
             case FLOAT, DOUBLE -> floatingPoint(out, Values.withoutNegativeZero(value));
             case STRING -> text(out, (String) value);
             case PADDED_STRING -> text(out, Texts.unpad((String) value));
+            case COLLATED -> CollatedText.writeKey(out, type, (String) value);
             case BYTES -> bytes(out, (Bytes) value);
             case INTERVAL ->
                     integer(

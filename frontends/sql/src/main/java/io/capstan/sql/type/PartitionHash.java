@@ -25,6 +25,8 @@ public final class PartitionHash {
         if (type.isArray()) return supports(type.element());
         return switch (type.kind()) {
             case BOOL,
+                    ENUM,
+                    CITEXT,
                     INT2,
                     INT4,
                     INT8,
@@ -66,6 +68,10 @@ public final class PartitionHash {
                 hash = 31 * hash + (element == null ? 0 : of(type.element(), element));
             return hash;
         }
+        if (type.representation() == Representation.COLLATED) {
+            Object key = Values.hashKey(type, value);
+            return of(key instanceof Bytes ? SqlType.BYTEA : SqlType.TEXT, key);
+        }
         return switch (type.kind()) {
             case BOOL -> ofInt((Boolean) value ? 1 : 0);
             case OID -> ofInt(((Long) value).intValue());
@@ -74,7 +80,7 @@ public final class PartitionHash {
             case FLOAT4, FLOAT8 -> ofDouble(((Number) value).doubleValue());
             case BPCHAR -> ofText(((String) value).replaceFirst(" ++\\z", ""));
             case TEXT, VARCHAR, NAME -> ofText((String) value);
-            case BYTEA -> Lookup3.hash(((Bytes) value).toArray(), SEED);
+            case BYTEA, ENUM -> Lookup3.hash(((Bytes) value).toArray(), SEED);
             case INTERVAL -> ofInterval((Interval) value);
             case UUID ->
                     Lookup3.hash(

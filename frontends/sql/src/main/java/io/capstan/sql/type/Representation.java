@@ -12,6 +12,8 @@ enum Representation {
     STRING,
     /// A `String` whose trailing spaces do not count.
     PADDED_STRING,
+    /// A `String` that [CollatedText] compares.
+    COLLATED,
     BYTES,
     INTERVAL,
     UUID,

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,7 +25,8 @@ public record SqlType(
         List<Field> fields,
         int relationOid,
         @Nullable UserType definition,
-        @Nullable DomainType domain) {
+        @Nullable DomainType domain,
+        @Nullable Collation collation) {
     /// One field of a record.
     public record Field(String name, SqlType type) {}
 
@@ -88,17 +90,25 @@ public record SqlType(
     }
 
     public static SqlType of(TypeKind kind) {
-        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0, null, null);
+        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0, null, null, null);
     }
 
     public static SqlType of(TypeKind kind, UserType definition) {
-        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0, definition, null);
+        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0, definition, null, null);
     }
 
     public static SqlType of(DomainType domain) {
         SqlType base = domain.base();
         return base.hasElements()
-                ? new SqlType(TypeKind.ARRAY_DOMAIN, false, NO_TYPMOD, List.of(), 0, null, domain)
+                ? new SqlType(
+                        TypeKind.ARRAY_DOMAIN,
+                        false,
+                        NO_TYPMOD,
+                        List.of(),
+                        0,
+                        null,
+                        domain,
+                        base.collation)
                 : new SqlType(
                         base.kind,
                         false,
@@ -106,12 +116,13 @@ public record SqlType(
                         base.fields,
                         base.relationOid,
                         base.definition,
-                        domain);
+                        domain,
+                        base.collation);
     }
 
     public static SqlType composite(CompositeType definition, int relationOid, List<Field> fields) {
         return new SqlType(
-                TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid, definition, null);
+                TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid, definition, null, null);
     }
 
     /// What a stored definition has in the place of a user's type, until its catalog is complete.
@@ -128,7 +139,8 @@ public record SqlType(
     }
 
     public static SqlType rowOf(int relationOid, List<Field> fields) {
-        return new SqlType(TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid, null, null);
+        return new SqlType(
+                TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid, null, null, null);
     }
 
     public static List<SqlType> all() {
@@ -147,7 +159,9 @@ public record SqlType(
         if (kind != other.kind || isArray != other.isArray) return false;
         if (kind == TypeKind.ARRAY_DOMAIN)
             return element().is(other.element()) && scalar().element().is(other.scalar().element());
-        return other.definition == null || other.definition.equals(definition);
+        return other.definition == null
+                || kind == TypeKind.CITEXT
+                || other.definition.equals(definition);
     }
 
     /// The domain, enum or composite type that this is, or is the array of.
@@ -165,7 +179,7 @@ public record SqlType(
 
     /// The type below all domains, with its modifiers. An array of a domain is its own.
     public SqlType base() {
-        return domain == null || isArray ? this : domain.base().base();
+        return domain == null || isArray ? this : domain.base().base().withCollation(collation);
     }
 
     /// Like [#base], but also for the elements of an array, unless these are arrays.
@@ -181,9 +195,10 @@ public record SqlType(
         SqlType base = withoutDomains();
         if (base.kind == TypeKind.ARRAY_DOMAIN || base.definition instanceof CompositeType)
             return BYTEA;
+        if (base.kind == TypeKind.CITEXT) return base.isArray ? TEXT.array() : TEXT;
         return base.definition == null
-                ? base
-                : new SqlType(base.kind, base.isArray, base.typmod, List.of(), 0, null, null);
+                ? base.withCollation(null)
+                : new SqlType(base.kind, base.isArray, base.typmod, List.of(), 0, null, null, null);
     }
 
     /// Whether this type, or one that it is made of, passes the test.
@@ -245,13 +260,14 @@ public record SqlType(
 
     /// The array of this type. An array type covers any number of dimensions, so it is its own.
     public SqlType array() {
-        return new SqlType(kind, true, typmod, fields, relationOid, definition, domain);
+        return new SqlType(kind, true, typmod, fields, relationOid, definition, domain, collation);
     }
 
     /// The reverse of [#array].
     public SqlType scalar() {
         return isArray
-                ? new SqlType(kind, false, typmod, fields, relationOid, definition, domain)
+                ? new SqlType(
+                        kind, false, typmod, fields, relationOid, definition, domain, collation)
                 : this;
     }
 
@@ -269,7 +285,37 @@ public record SqlType(
     public SqlType withTypmod(int newTypmod) {
         return newTypmod == typmod
                 ? this
-                : new SqlType(kind, isArray, newTypmod, fields, relationOid, definition, domain);
+                : new SqlType(
+                        kind,
+                        isArray,
+                        newTypmod,
+                        fields,
+                        relationOid,
+                        definition,
+                        domain,
+                        collation);
+    }
+
+    public boolean isCollatable() {
+        return kind == TypeKind.ARRAY_DOMAIN ? element().isCollatable() : kind.category == 'S';
+    }
+
+    /// A type that has no collations stays as it is.
+    public SqlType withCollation(@Nullable Collation other) {
+        return Objects.equals(other, collation) || !isCollatable()
+                ? this
+                : new SqlType(
+                        kind, isArray, typmod, fields, relationOid, definition, domain, other);
+    }
+
+    /// Also for an [#unlinked] type, of which it is not known yet that it is text.
+    public SqlType withStoredCollation(Collation stored) {
+        return new SqlType(kind, isArray, typmod, fields, relationOid, definition, domain, stored);
+    }
+
+    /// As the type of a column, whose collation is never explicit.
+    public SqlType ofColumn() {
+        return collation == null ? this : withCollation(collation.ofColumn());
     }
 
     public SqlType withoutTypmod() {
@@ -301,6 +347,8 @@ public record SqlType(
     }
 
     Representation representation() {
+        if (collation != null && !isArray && kind.category == 'S' && !collation.isByCodePoints())
+            return Representation.COLLATED;
         return isArray ? Representation.ARRAY : kind.representation;
     }
 

@@ -33,6 +33,7 @@ public final class TextFormat {
             case BOOL -> (Boolean) value ? "t" : "f";
             case INT2, INT4, INT8, OID, XID, UUID -> value.toString();
             case TEXT,
+                    CITEXT,
                     VARCHAR,
                     BPCHAR,
                     NAME,
@@ -89,7 +90,7 @@ public final class TextFormat {
             case NUMERIC -> Numerics.parse(text);
             case FLOAT4 -> Floats.parseFloat(text);
             case FLOAT8 -> Floats.parseDouble(text);
-            case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, REFCURSOR, UNKNOWN -> text;
+            case TEXT, CITEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, REFCURSOR, UNKNOWN -> text;
             case NAME -> Texts.truncateToName(text);
             case CHAR -> SingleBytes.parse(text);
             case VOID -> "";

@@ -11,7 +11,9 @@ public enum TypeCodec implements Codec<SqlType> {
 
     public static boolean supports(SqlType type) {
         TypeKind kind = type.withoutDomains().kind();
-        return kind != TypeKind.RECORD && kind != TypeKind.ARRAY_DOMAIN;
+        return type.scalar().representation() != Representation.COLLATED
+                && kind != TypeKind.RECORD
+                && kind != TypeKind.ARRAY_DOMAIN;
     }
 
     @Override

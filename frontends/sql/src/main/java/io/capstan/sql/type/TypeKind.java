@@ -70,6 +70,9 @@ public enum TypeKind {
     /// Any enum. Only shards and statistics use these oids, for values without their labels.
     ENUM(3500, 3499, "anyenum", 4, 'E', Representation.BYTES),
 
+    /// The type of the extension, which gives it its oids.
+    CITEXT(16_382, 16_383, "citext", -1, 'S', Representation.COLLATED),
+
     /// Any domain over an array. It is no array type itself, because there are arrays of it.
     ARRAY_DOMAIN(2277, 2276, "anyarray", -1, 'A', Representation.ARRAY);
 
@@ -136,7 +139,7 @@ public enum TypeKind {
 
     /// Whether the catalog defines the types of this kind.
     boolean isOfUserTypes() {
-        return this == ENUM || this == ARRAY_DOMAIN;
+        return this == ENUM || this == CITEXT || this == ARRAY_DOMAIN;
     }
 
     public boolean hasArrayType() {

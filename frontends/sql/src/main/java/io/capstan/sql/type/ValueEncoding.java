@@ -75,7 +75,7 @@ public final class ValueEncoding {
             case DECIMAL -> encodeNumeric((Number) value);
             case FLOAT -> encodeLong(Float.floatToIntBits((Float) value));
             case DOUBLE -> encodeLong(Double.doubleToLongBits((Double) value));
-            case STRING, PADDED_STRING -> Bytes.utf8((String) value);
+            case STRING, PADDED_STRING, COLLATED -> Bytes.utf8((String) value);
             case BYTES -> (Bytes) value;
             case INTERVAL -> encodeInterval((Interval) value);
             case UUID ->
@@ -101,7 +101,7 @@ public final class ValueEncoding {
             case DECIMAL -> decodeNumeric(new WireReader(content));
             case FLOAT -> Float.intBitsToFloat((int) decodeLong(content));
             case DOUBLE -> Double.longBitsToDouble(decodeLong(content));
-            case STRING, PADDED_STRING -> content.utf8();
+            case STRING, PADDED_STRING, COLLATED -> content.utf8();
             case BYTES -> content;
             case INTERVAL -> new Interval(content.intAt(0), content.intAt(4), content.longAt(8));
             case UUID -> new UUID(content.longAt(0), content.longAt(8));

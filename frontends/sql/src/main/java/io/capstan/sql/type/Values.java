@@ -39,6 +39,7 @@ public final class Values {
             case FLOAT, DOUBLE -> Double.compare(withoutNegativeZero(a), withoutNegativeZero(b));
             case STRING -> Texts.compare((String) a, (String) b);
             case PADDED_STRING -> Texts.compare(Texts.unpad((String) a), Texts.unpad((String) b));
+            case COLLATED -> CollatedText.compare(type, (String) a, (String) b);
             case BYTES -> ((Bytes) a).compareTo((Bytes) b);
             case INTERVAL -> ((Interval) a).compareLength((Interval) b);
             case UUID -> compareUuids((UUID) a, (UUID) b);
@@ -65,6 +66,7 @@ public final class Values {
                     value instanceof BigDecimal finite ? finite.stripTrailingZeros() : value;
             case FLOAT, DOUBLE -> withoutNegativeZero(value);
             case PADDED_STRING -> Texts.unpad((String) value);
+            case COLLATED -> CollatedText.hashKey(type, (String) value);
             case INTERVAL, JSON, HANDLED, ARRAY, RECORD -> KeyEncoding.encode(type, value);
         };
     }

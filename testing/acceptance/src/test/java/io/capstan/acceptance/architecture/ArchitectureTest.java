@@ -63,6 +63,7 @@ class ArchitectureTest {
                                     resideInAnyPackage(
                                             "io.capstan.client.net..",
                                             "io.capstan.checker.io..",
+                                            "io.capstan.sql.type.icu..",
                                             "io.capstan.sim.run..",
                                             "io.capstan.verify.live..",
                                             "io.capstan.verify.tour..",

@@ -66,6 +66,7 @@ public final class Aggregates {
                         "interval",
                         "timetz",
                         "anyenum",
+                        "citext",
                         "inet",
                         "anyarray");
         ordered.aggregate(
