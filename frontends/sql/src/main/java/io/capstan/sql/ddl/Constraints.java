@@ -60,8 +60,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
                     case TableConstraint.PrimaryKey key -> withPrimaryKey(table, key);
                     case TableConstraint.Unique unique -> withUnique(table, unique);
                     case TableConstraint.Exclude exclude ->
-                            throw SqlException.unsupported("an EXCLUDE constraint")
-                                    .at(exclude.position());
+                            new ExclusionConstraints(edit, table).add(exclude, newIndexOid(exclude.options()), indexName(table, exclude, ExclusionConstraints.labels(exclude), "excl"));
                     case TableConstraint.Check check -> withCheck(table, check, validated);
                     case TableConstraint.ForeignKey key ->
                             new ForeignKeys(edit)

@@ -45,6 +45,10 @@ public record PartTraits(
         return new PartTraits(columns, initiallyDeferred, parentOid, local, stays, exclusion);
     }
 
+    public List<String> exclusionOperators() {
+        return exclusion.subList(1, exclusion.size());
+    }
+
     public PartTraits withExclusion(List<String> methodAndOperators) {
         return new PartTraits(
                 columns, initiallyDeferred, parentOid, local, noInherit, methodAndOperators);

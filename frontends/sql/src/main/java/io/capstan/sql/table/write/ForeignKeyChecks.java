@@ -47,6 +47,19 @@ final class ForeignKeyChecks {
             if (enforces) childChanged(link, change.before(), change.after());
         for (TableLink link : table.deferrableKeys())
             keyChanged(link, change.before(), change.after());
+        for (Exclusion exclusion : table.exclusions()) rowWritten(exclusion, table.stored(), change);
+    }
+
+    private void rowWritten(Exclusion exclusion, StoredTable table, RowChange change) {
+        @Nullable Object[] before = change.before();
+        @Nullable Object[] after = change.after();
+        if (after == null) return;
+        Bytes key = table.keyOf(after);
+        List<TableColumn> columns = table.definition().columns();
+        if (before != null && key.equals(table.keyOf(before))
+                && IntStream.range(0, columns.size()).allMatch(i -> Objects.equals(before[i], after[i]) || !exclusion.definition().uses(columns.get(i).number()))) return;
+        if (checks == null) checks = new KeyList<>(context.memory(), context.memoryLimitBytes());
+        new KeyCheck(exclusion.link(), KeyCheck.Cause.ROW_WRITTEN, new Object[] {key}).addTo(checks);
     }
 
     /// Those that have run are counted too.

@@ -26,6 +26,8 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         PARENT_REMOVED,
         /// A row has got this value of a [deferrable key][DeferrableKeys].
         KEY_WRITTEN,
+        /// The row with this key must meet an [exclusion constraint][ExclusionChecks].
+        ROW_WRITTEN,
         /// Under RESTRICT, a new parent with the same key does not help.
         RESTRICTED_PARENT_REMOVED
     }
@@ -69,9 +71,10 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         List<KeyCheck> ofKeys =
                 checks.stream().filter(check -> check.cause == Cause.KEY_WRITTEN).toList();
         if (!ofKeys.isEmpty()) DeferrableKeys.verify(ofKeys, context);
-        Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
+        ExclusionChecks.verify(checks.stream().filter(check -> check.cause == Cause.ROW_WRITTEN).toList(), context);
+Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
         for (KeyCheck check : checks) {
-            if (check.cause == Cause.KEY_WRITTEN) continue;
+            if (check.cause == Cause.KEY_WRITTEN || check.cause == Cause.ROW_WRITTEN) continue;
             context.functions().checkInterrupt();
 
             if (check.cause != Cause.CHILD_WRITTEN && !check.hasChildren(context)) continue;

@@ -137,13 +137,18 @@ final class TableLink {
     /// A deferrable key, as a link of its table to itself: each row is the only child of its key.
     /// So its checks wait, and follow SET CONSTRAINTS, in the same way as those of foreign keys.
     TableLink(SqlCatalog catalog, TableDefinition table, IndexDefinition index) {
+        this(catalog, table, index, KeyFormat.of(table, index));
+    }
+
+    /// The same for an index that may have expressions, as that of an exclusion constraint.
+    TableLink(SqlCatalog catalog, TableDefinition table, IndexDefinition index, KeyFormat format) {
         this.catalog = catalog;
         holder = table;
         holderColumns = index.columns();
         ForeignKey.Timing timing =
                 table.traits().of(index.oid()).initiallyDeferred()
                         ? ForeignKey.Timing.INITIALLY_DEFERRED
-                        : ForeignKey.Timing.INITIALLY_IMMEDIATE;
+                        : index.isDeferrable() ? ForeignKey.Timing.INITIALLY_IMMEDIATE : ForeignKey.Timing.NOT_DEFERRABLE;
         key =
                 new ForeignKey(
                         index.constraintOid(),
@@ -159,7 +164,7 @@ final class TableLink {
                         true);
         child = table;
         parent = table;
-        childIndex = KeyFormat.of(table, index);
+        childIndex = format;
         parentIndex = childIndex;
     }
 

@@ -39,6 +39,7 @@ public final class WritableTable {
     private final List<TableLink> enforcedParents;
     private final List<TableLink> enforcedChildren;
     private final List<TableLink> deferrableKeys;
+private final List<Exclusion> exclusions;
     private final PartitionConstraint partitionConstraint;
     private final List<BoundTrigger> triggers;
 
@@ -88,7 +89,8 @@ public final class WritableTable {
                         .filter(index -> index.isDeferrable() && !index.isExclusion())
                         .map(index -> new TableLink(names.catalog(), table, index))
                         .toList();
-        SqlCatalog catalog = names.catalog();
+        exclusions = indexes.stream().filter(index -> index.definition().isExclusion()).map(index -> new Exclusion(names, table, index)).toList();
+SqlCatalog catalog = names.catalog();
         triggers = BoundTrigger.of(names, table);
         triggerTimings =
                 (stored.hasDescendants() ? catalog.withDescendants(table) : List.of(table))
@@ -216,12 +218,17 @@ public final class WritableTable {
                 && enforcedParents.isEmpty()
                 && enforcedChildren.isEmpty()
                 && deferrableKeys.isEmpty()
+&& exclusions.isEmpty()
                 && definition().storage().keyspace().transactional();
     }
 
     /// Whether triggers may run while the statement still reads.
     public boolean hasBeforeTriggers() {
         return triggerTimings.contains(TriggerDefinition.Timing.BEFORE);
+    }
+
+    List<Exclusion> exclusions() {
+        return exclusions;
     }
 
     List<TableLink> deferrableKeys() {
