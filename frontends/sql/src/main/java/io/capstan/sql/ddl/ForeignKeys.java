@@ -9,6 +9,7 @@ import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.TableConstraint;
+import io.capstan.sql.table.write.KeyConversion;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
@@ -81,12 +82,13 @@ record ForeignKeys(SchemaEdit edit) {
                         PartTraits.NONE.withColumns(numbers(child, written.setOnDelete())));
     }
 
-    static void requireMatchingTypes(
+    void requireMatchingTypes(
             TableDefinition child, ForeignKey key, TableDefinition parent) {
         for (int i = 0; i < key.columns().size(); i++) {
             TableColumn from = child.column(key.columns().get(i));
             TableColumn to = parent.column(key.parentColumns().get(i));
             if (areStoredAlike(from.type(), to.type())) continue;
+if (KeyConversion.exists(from.type(), to.type()) && edit.allowsNewFormats()) continue;
             if (Casts.find(from.type(), to.type(), CastContext.IMPLICIT).isPresent()) {
                 throw SqlException.unsupported(
                                 "a foreign key from type "

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.write.DeferrableKeys;
+import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
 import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.table.write.WriteContext;

@@ -153,9 +153,9 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
     private void requireMatchingForeignKeys() {
         TableDefinition changed = edit.table(table.oid());
         for (ForeignKey key : changed.foreignKeys())
-            ForeignKeys.requireMatchingTypes(changed, key, edit.table(key.parentOid()));
+            new ForeignKeys(edit).requireMatchingTypes(changed, key, edit.table(key.parentOid()));
         for (SqlCatalog.Reference reference : edit.catalog().referencesTo(table.oid()))
-            ForeignKeys.requireMatchingTypes(reference.child(), reference.key(), changed);
+            new ForeignKeys(edit).requireMatchingTypes(reference.child(), reference.key(), changed);
     }
 
     private SqlException notCastable(String what, SqlType type) {

@@ -12,6 +12,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.table.transaction.RowStore;
+import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.TableChanges;

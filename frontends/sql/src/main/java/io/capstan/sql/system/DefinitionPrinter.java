@@ -7,9 +7,11 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.PartTraits;
+import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.syntax.Expr;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Writes indexes and constraints as the SQL that creates them.
 ///
@@ -67,7 +69,8 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
     String constraint(ConstraintInfo constraint) {
         String body =
                 switch (constraint.rule()) {
-                    case ConstraintInfo.Key(IndexDefinition index) ->
+                    case ConstraintInfo.Key(IndexDefinition index) when index.isExclusion() -> exclusion(new RelationInfo.Index(constraint.table(), index));
+case ConstraintInfo.Key(IndexDefinition index) ->
                             nulls(index)
                                     + " "
                                     + columns(constraint.table(), index.columns())
@@ -99,6 +102,18 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
         return new ShownNames(objects)
                         .in(objects.session().queryText(view.definition(), pretty, wrapColumn))
                 + ";";
+    }
+
+    private String exclusion(RelationInfo.Index index) {
+        List<IndexDefinition.Part> parts = index.definition().parts();
+        StoredExpression predicate = index.definition().predicate();
+        return " USING " + index.traits().exclusion().getFirst()
+                + IntStream.range(0, parts.size())
+                        .mapToObj(i -> key(index, parts.get(i)) + order(parts.get(i)) + " WITH " + index.traits().exclusionOperators().get(i))
+                        .collect(Collectors.joining(", ", " (", ")"))
+                + optionalColumns(" INCLUDE ", index.table(), index.traits())
+                + options(index)
+                + (predicate == null ? "" : " WHERE (" + expression(predicate.sql()) + ")");
     }
 
     static String action(ForeignKey.Action action) {

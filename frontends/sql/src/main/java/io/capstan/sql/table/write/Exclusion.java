@@ -1,5 +1,17 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.core.Bytes;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An exclusion constraint with its operators bound. Its index orders the rows by the constraint's

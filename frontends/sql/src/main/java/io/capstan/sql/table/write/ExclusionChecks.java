@@ -1,5 +1,29 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.BackwardCursor;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.KeyFormat;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.RowStore;
+import io.capstan.sql.table.transaction.StorageKeys;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the rows of one [Exclusion], in the way of [DeferrableKeys]: a check locks the row's

@@ -2,10 +2,14 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.table.StoredTable;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects what the changes of a statement mean for foreign keys. At the statement's end it

@@ -38,6 +38,7 @@ final class TableLink {
     private final Map<Integer, TableLink> partitions = new LinkedHashMap<>();
     private final KeyFormat childIndex;
     private final KeyFormat parentIndex;
+private final KeyConversion conversion;
 
     TableLink(SqlCatalog catalog, TableDefinition child, ForeignKey key) {
         this(catalog, child, key, catalog.table(key.parentOid()));
@@ -50,6 +51,7 @@ final class TableLink {
         this.key = key;
         this.child = child;
         this.parent = catalog.table(key.parentOid());
+conversion = KeyConversion.of(child, key, parent);
         childIndex =
                 find(
                         child,
@@ -165,6 +167,7 @@ final class TableLink {
         child = table;
         parent = table;
         childIndex = format;
+conversion = KeyConversion.NONE;
         parentIndex = childIndex;
     }
 
@@ -186,7 +189,7 @@ final class TableLink {
     }
 
     @Nullable Object[] keyOfChild(@Nullable Object[] row) {
-        return valuesOf(child, key.columns(), row);
+        return conversion.toParent(valuesOf(child, key.columns(), row));
     }
 
     @Nullable Object[] keyOfParent(@Nullable Object[] row) {
@@ -219,7 +222,11 @@ final class TableLink {
 
     /// The entries of the children that have this key.
     KvScan childEntries(@Nullable Object[] values, int expectedRows) {
-        return KeyFormat.Span.ofPrefix(childIndex.key(values)).scan(child, expectedRows);
+        @Nullable Object[] own = conversion.toChild(values);
+if (own != null) return KeyFormat.Span.ofPrefix(childIndex.key(own)).scan(child, expectedRows);
+// No entry consists of the prefix alone.
+Bytes prefix = childIndex.key(new Object[0]);
+return new KeyFormat.Span(prefix, prefix.concat(Bytes.copyOf(new byte[1]))).scan(child, expectedRows);
     }
 
     /// Whether a child with this key needs a parent. Throws if MATCH FULL forbids the key.
@@ -231,7 +238,7 @@ final class TableLink {
     }
 
     SqlException missingParent(@Nullable Object[] values, WriteContext context) {
-        return violations(child, context).missingParent(this, values);
+        return violations(child, context).missingParent(this, Objects.requireNonNull(conversion.toChild(values)));
     }
 
     SqlException stillReferenced(@Nullable Object[] values, WriteContext context) {

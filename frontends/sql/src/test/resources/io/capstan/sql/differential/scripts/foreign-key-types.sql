@@ -1,0 +1,15 @@
+CREATE TABLE parents (n numeric PRIMARY KEY, at timestamp UNIQUE, f float8 UNIQUE, t text UNIQUE);
+INSERT INTO parents VALUES (1, '2030-01-01', 0.5, 'a'), (1.4, '2030-01-01 10:00', 0.1, 'a '), (1e30, NULL, 1e300, NULL), ('NaN', NULL, NULL, NULL), (2, NULL, NULL, NULL);
+CREATE TABLE children (n int REFERENCES parents ON UPDATE CASCADE ON DELETE SET NULL, day date REFERENCES parents (at), f real REFERENCES parents (f), c char(3) REFERENCES parents (t));
+INSERT INTO children VALUES (1, '2030-01-01', 0.5, 'a'), (2, NULL, NULL, NULL);
+INSERT INTO children (n) VALUES (3);
+INSERT INTO children (day) VALUES ('2030-01-02');
+INSERT INTO children (f) VALUES (0.1);
+DELETE FROM parents WHERE n NOT IN (1, 2);
+UPDATE parents SET n = 7.0 WHERE n = 2;
+UPDATE parents SET n = 8.5 WHERE n = 7;
+DELETE FROM parents WHERE n = 1;
+SELECT * FROM children;
+DELETE FROM parents WHERE n = 7;
+ALTER TABLE children ALTER n TYPE bigint;
+SELECT * FROM children;
