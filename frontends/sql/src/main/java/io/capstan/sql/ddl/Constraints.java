@@ -60,7 +60,15 @@ record Constraints(SchemaEdit edit, int tableOid) {
                     case TableConstraint.PrimaryKey key -> withPrimaryKey(table, key);
                     case TableConstraint.Unique unique -> withUnique(table, unique);
                     case TableConstraint.Exclude exclude ->
-                            new ExclusionConstraints(edit, table).add(exclude, newIndexOid(exclude.options()), indexName(table, exclude, ExclusionConstraints.labels(exclude), "excl"));
+                            new ExclusionConstraints(edit, table)
+                                    .add(
+                                            exclude,
+                                            newIndexOid(exclude.options()),
+                                            indexName(
+                                                    table,
+                                                    exclude,
+                                                    ExclusionConstraints.labels(exclude),
+                                                    "excl"));
                     case TableConstraint.Check check -> withCheck(table, check, validated);
                     case TableConstraint.ForeignKey key ->
                             new ForeignKeys(edit)

@@ -82,13 +82,12 @@ record ForeignKeys(SchemaEdit edit) {
                         PartTraits.NONE.withColumns(numbers(child, written.setOnDelete())));
     }
 
-    void requireMatchingTypes(
-            TableDefinition child, ForeignKey key, TableDefinition parent) {
+    void requireMatchingTypes(TableDefinition child, ForeignKey key, TableDefinition parent) {
         for (int i = 0; i < key.columns().size(); i++) {
             TableColumn from = child.column(key.columns().get(i));
             TableColumn to = parent.column(key.parentColumns().get(i));
             if (areStoredAlike(from.type(), to.type())) continue;
-if (KeyConversion.exists(from.type(), to.type()) && edit.allowsNewFormats()) continue;
+            if (KeyConversion.exists(from.type(), to.type()) && edit.allowsNewFormats()) continue;
             if (Casts.find(from.type(), to.type(), CastContext.IMPLICIT).isPresent()) {
                 throw SqlException.unsupported(
                                 "a foreign key from type "

@@ -93,7 +93,7 @@ final class StorageUpdate {
                         ? work.get()
                         : context.progress().show("CREATE INDEX", table.oid(), 0, work);
         DeferrableKeys.validate(context, table, storageIds);
-ExclusionChecks.validate(context, table, storageIds);
+        ExclusionChecks.validate(context, table, storageIds);
     }
 
     private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {

@@ -37,9 +37,12 @@ final class Arbiters {
     static List<IndexDefinition> of(
             Dml.OnConflict clause, TableDefinition table, RowScope scope, RowScope written) {
         List<IndexDefinition> arbiters = find(clause, table, scope, written);
-        if (!clause.assignments().isEmpty() && arbiters.stream().anyMatch(IndexDefinition::isExclusion))
-    throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "ON CONFLICT DO UPDATE not supported with exclusion constraints");
-if (arbiters.stream().noneMatch(IndexDefinition::isDeferrable)) return arbiters;
+        if (!clause.assignments().isEmpty()
+                && arbiters.stream().anyMatch(IndexDefinition::isExclusion))
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+        if (arbiters.stream().noneMatch(IndexDefinition::isDeferrable)) return arbiters;
         throw new SqlException(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                 "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
@@ -49,7 +52,9 @@ if (arbiters.stream().noneMatch(IndexDefinition::isDeferrable)) return arbiters;
             Dml.OnConflict clause, TableDefinition table, RowScope scope, RowScope written) {
         List<IndexDefinition> unique =
                 table.indexes().stream()
-                        .filter(index -> (index.isDeclaredUnique() || index.isExclusion()) && index.isMaintained())
+                        .filter(index ->
+                                (index.isDeclaredUnique() || index.isExclusion())
+                                        && index.isMaintained())
                         .toList();
         if (clause.constraint() != null) return List.of(named(clause.constraint(), table));
         if (clause.target().isEmpty()) return table.isPartitioned() ? List.of() : unique;

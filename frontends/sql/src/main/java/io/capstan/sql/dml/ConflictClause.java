@@ -92,13 +92,19 @@ final class ConflictClause {
         private final Execution execution;
         private final TableChanges inserts;
         private final @Nullable TableChanges updates;
-private final List<ExclusionChecks> exclusions;
+        private final List<ExclusionChecks> exclusions;
 
         private Run(Execution execution, TableChanges inserts, @Nullable TableChanges updates) {
             this.execution = execution;
             this.inserts = inserts;
             this.updates = updates;
-exclusions = arbiters.stream().filter(IndexDefinition::isExclusion).map(index -> ExclusionChecks.of(table, index, (WriteContext) execution.context())).toList();
+            exclusions =
+                    arbiters.stream()
+                            .filter(IndexDefinition::isExclusion)
+                            .map(index ->
+                                    ExclusionChecks.of(
+                                            table, index, (WriteContext) execution.context()))
+                            .toList();
         }
 
         /// The triggers of one row must see the outcome of the one before.
@@ -126,8 +132,8 @@ exclusions = arbiters.stream().filter(IndexDefinition::isExclusion).map(index ->
                             : writer.visibleDuplicates(rows, arbiters, snapshot));
             for (@Nullable Object[] row : rows) {
                 if (updates == null && writer.hasDuplicate(row, arbiters)) continue;
-if (exclusions.stream().anyMatch(exclusion -> exclusion.excludes(row))) continue;
-exclusions.forEach(exclusion -> exclusion.admit(row));
+                if (exclusions.stream().anyMatch(exclusion -> exclusion.excludes(row))) continue;
+                exclusions.forEach(exclusion -> exclusion.admit(row));
                 @Nullable Object[] existing =
                         updates == null ? null : writer.findDuplicate(row, arbiters);
                 if (updates == null || existing == null) {

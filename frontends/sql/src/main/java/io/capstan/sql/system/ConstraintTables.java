@@ -89,7 +89,13 @@ final class ConstraintTables {
                 .column("oid", OID, ConstraintInfo::oid)
                 .column("conname", NAME, ConstraintInfo::name)
                 .column("connamespace", OID, row -> row.schema().oid())
-                .column("contype", CHAR, row -> row.keyword().equals("EXCLUDE") ? 'x' : Character.toLowerCase(row.keyword().charAt(0)))
+                .column(
+                        "contype",
+                        CHAR,
+                        row ->
+                                row.keyword().equals("EXCLUDE")
+                                        ? 'x'
+                                        : Character.toLowerCase(row.keyword().charAt(0)))
                 .column("condeferrable", BOOL, ConstraintInfo::deferrable)
                 .column("condeferred", BOOL, ConstraintInfo::initiallyDeferred)
                 .column("convalidated", BOOL, ConstraintInfo::validated)

@@ -69,8 +69,9 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
     String constraint(ConstraintInfo constraint) {
         String body =
                 switch (constraint.rule()) {
-                    case ConstraintInfo.Key(IndexDefinition index) when index.isExclusion() -> exclusion(new RelationInfo.Index(constraint.table(), index));
-case ConstraintInfo.Key(IndexDefinition index) ->
+                    case ConstraintInfo.Key(IndexDefinition index) when index.isExclusion() ->
+                            exclusion(new RelationInfo.Index(constraint.table(), index));
+                    case ConstraintInfo.Key(IndexDefinition index) ->
                             nulls(index)
                                     + " "
                                     + columns(constraint.table(), index.columns())
@@ -107,9 +108,14 @@ case ConstraintInfo.Key(IndexDefinition index) ->
     private String exclusion(RelationInfo.Index index) {
         List<IndexDefinition.Part> parts = index.definition().parts();
         StoredExpression predicate = index.definition().predicate();
-        return " USING " + index.traits().exclusion().getFirst()
+        return " USING "
+                + index.traits().exclusion().getFirst()
                 + IntStream.range(0, parts.size())
-                        .mapToObj(i -> key(index, parts.get(i)) + order(parts.get(i)) + " WITH " + index.traits().exclusionOperators().get(i))
+                        .mapToObj(i ->
+                                key(index, parts.get(i))
+                                        + order(parts.get(i))
+                                        + " WITH "
+                                        + index.traits().exclusionOperators().get(i))
                         .collect(Collectors.joining(", ", " (", ")"))
                 + optionalColumns(" INCLUDE ", index.table(), index.traits())
                 + options(index)

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// values, as a B-tree would.
 ///
 /// Rows can conflict only within a *group*: the rows that agree in the leading parts whose operator
-/// is `=`. If just one part follows, which forbids overlapping ranges, then a group without conflicts
-/// is a sequence of disjoint ranges, and a new row need only be compared with its two neighbours.
+/// is `=`. If just one part follows, which forbids overlapping ranges, then a group without
+/// conflicts is a sequence of disjoint ranges, and a new row need only be compared with its two
+/// neighbours.
 final class Exclusion {
     private final BoundIndex index;
     private final TableLink link;
@@ -31,10 +32,16 @@ final class Exclusion {
         this.index = index;
         link = new TableLink(names.catalog(), table, index.definition(), index.format());
         List<String> symbols = table.traits().of(index.definition().oid()).exclusionOperators();
-        for (SqlType type : index.types()) operators.add(names.functions().operator(symbols.get(operators.size()), type, type));
+        for (SqlType type : index.types())
+            operators.add(names.functions().operator(symbols.get(operators.size()), type, type));
         groupParts = (int) symbols.stream().takeWhile("="::equals).count();
-        onlyNeighboursConflict = groupParts == symbols.size() - 1 && symbols.getLast().equals("&&")
-                && index.types().getLast().name().matches("(int4|int8|num|ts|tstz|date)range");
+        onlyNeighboursConflict =
+                groupParts == symbols.size() - 1
+                        && symbols.getLast().equals("&&")
+                        && index.types()
+                                .getLast()
+                                .name()
+                                .matches("(int4|int8|num|ts|tstz|date)range");
     }
 
     /// A row that takes part: it meets the constraint's condition, and none of its values is NULL.
@@ -56,7 +63,9 @@ final class Exclusion {
     @Nullable Member member(@Nullable Object[] row, Bytes rowKey, Execution execution) {
         BoundIndex.Entry entry = index.entry(execution, row, rowKey);
         @Nullable Object[] values = entry == null ? null : index.values(execution, row);
-        return entry == null || values == null || TableLink.hasNull(values) ? null : new Member(rowKey, entry.key(), values);
+        return entry == null || values == null || TableLink.hasNull(values)
+                ? null
+                : new Member(rowKey, entry.key(), values);
     }
 
     /// The prefix of the entries of the member's group.
@@ -67,7 +76,9 @@ final class Exclusion {
     boolean conflict(Member one, Member other, FunctionContext context) {
         context.checkInterrupt();
         for (int i = 0; i < operators.size(); i++)
-            if (!Objects.equals(operators.get(i).invoke(context, one.values()[i], other.values()[i]), true)) return false;
+            if (!Objects.equals(
+                    operators.get(i).invoke(context, one.values()[i], other.values()[i]), true))
+                return false;
         return true;
     }
 

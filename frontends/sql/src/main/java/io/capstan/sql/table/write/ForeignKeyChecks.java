@@ -51,7 +51,8 @@ final class ForeignKeyChecks {
             if (enforces) childChanged(link, change.before(), change.after());
         for (TableLink link : table.deferrableKeys())
             keyChanged(link, change.before(), change.after());
-        for (Exclusion exclusion : table.exclusions()) rowWritten(exclusion, table.stored(), change);
+        for (Exclusion exclusion : table.exclusions())
+            rowWritten(exclusion, table.stored(), change);
     }
 
     private void rowWritten(Exclusion exclusion, StoredTable table, RowChange change) {
@@ -60,10 +61,16 @@ final class ForeignKeyChecks {
         if (after == null) return;
         Bytes key = table.keyOf(after);
         List<TableColumn> columns = table.definition().columns();
-        if (before != null && key.equals(table.keyOf(before))
-                && IntStream.range(0, columns.size()).allMatch(i -> Objects.equals(before[i], after[i]) || !exclusion.definition().uses(columns.get(i).number()))) return;
+        if (before != null
+                && key.equals(table.keyOf(before))
+                && IntStream.range(0, columns.size())
+                        .allMatch(i ->
+                                Objects.equals(before[i], after[i])
+                                        || !exclusion.definition().uses(columns.get(i).number())))
+            return;
         if (checks == null) checks = new KeyList<>(context.memory(), context.memoryLimitBytes());
-        new KeyCheck(exclusion.link(), KeyCheck.Cause.ROW_WRITTEN, new Object[] {key}).addTo(checks);
+        new KeyCheck(exclusion.link(), KeyCheck.Cause.ROW_WRITTEN, new Object[] {key})
+                .addTo(checks);
     }
 
     /// Those that have run are counted too.

@@ -71,8 +71,10 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         List<KeyCheck> ofKeys =
                 checks.stream().filter(check -> check.cause == Cause.KEY_WRITTEN).toList();
         if (!ofKeys.isEmpty()) DeferrableKeys.verify(ofKeys, context);
-        ExclusionChecks.verify(checks.stream().filter(check -> check.cause == Cause.ROW_WRITTEN).toList(), context);
-Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
+        ExclusionChecks.verify(
+                checks.stream().filter(check -> check.cause == Cause.ROW_WRITTEN).toList(),
+                context);
+        Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
         for (KeyCheck check : checks) {
             if (check.cause == Cause.KEY_WRITTEN || check.cause == Cause.ROW_WRITTEN) continue;
             context.functions().checkInterrupt();

@@ -57,12 +57,18 @@ public final class KeyConversion {
             } catch (SqlException outOfRange) {
                 return null;
             }
-            if (Values.compareNullsLast(part.parent, key[part.index], cast(converted[part.index], part.child, part.parent)) != 0) return null;
+            if (Values.compareNullsLast(
+                            part.parent,
+                            key[part.index],
+                            cast(converted[part.index], part.child, part.parent))
+                    != 0) return null;
         }
         return converted;
     }
 
     private static @Nullable Object cast(@Nullable Object value, SqlType from, SqlType to) {
-        return Casts.find(from, to, CastContext.ASSIGNMENT).orElseThrow().apply(value, TypeContext.UTC);
+        return Casts.find(from, to, CastContext.ASSIGNMENT)
+                .orElseThrow()
+                .apply(value, TypeContext.UTC);
     }
 }

@@ -38,7 +38,7 @@ final class TableLink {
     private final Map<Integer, TableLink> partitions = new LinkedHashMap<>();
     private final KeyFormat childIndex;
     private final KeyFormat parentIndex;
-private final KeyConversion conversion;
+    private final KeyConversion conversion;
 
     TableLink(SqlCatalog catalog, TableDefinition child, ForeignKey key) {
         this(catalog, child, key, catalog.table(key.parentOid()));
@@ -51,7 +51,7 @@ private final KeyConversion conversion;
         this.key = key;
         this.child = child;
         this.parent = catalog.table(key.parentOid());
-conversion = KeyConversion.of(child, key, parent);
+        conversion = KeyConversion.of(child, key, parent);
         childIndex =
                 find(
                         child,
@@ -150,7 +150,9 @@ conversion = KeyConversion.of(child, key, parent);
         ForeignKey.Timing timing =
                 table.traits().of(index.oid()).initiallyDeferred()
                         ? ForeignKey.Timing.INITIALLY_DEFERRED
-                        : index.isDeferrable() ? ForeignKey.Timing.INITIALLY_IMMEDIATE : ForeignKey.Timing.NOT_DEFERRABLE;
+                        : index.isDeferrable()
+                                ? ForeignKey.Timing.INITIALLY_IMMEDIATE
+                                : ForeignKey.Timing.NOT_DEFERRABLE;
         key =
                 new ForeignKey(
                         index.constraintOid(),
@@ -167,7 +169,7 @@ conversion = KeyConversion.of(child, key, parent);
         child = table;
         parent = table;
         childIndex = format;
-conversion = KeyConversion.NONE;
+        conversion = KeyConversion.NONE;
         parentIndex = childIndex;
     }
 
@@ -223,10 +225,12 @@ conversion = KeyConversion.NONE;
     /// The entries of the children that have this key.
     KvScan childEntries(@Nullable Object[] values, int expectedRows) {
         @Nullable Object[] own = conversion.toChild(values);
-if (own != null) return KeyFormat.Span.ofPrefix(childIndex.key(own)).scan(child, expectedRows);
-// No entry consists of the prefix alone.
-Bytes prefix = childIndex.key(new Object[0]);
-return new KeyFormat.Span(prefix, prefix.concat(Bytes.copyOf(new byte[1]))).scan(child, expectedRows);
+        if (own != null)
+            return KeyFormat.Span.ofPrefix(childIndex.key(own)).scan(child, expectedRows);
+        // No entry consists of the prefix alone.
+        Bytes prefix = childIndex.key(new Object[0]);
+        return new KeyFormat.Span(prefix, prefix.concat(Bytes.copyOf(new byte[1])))
+                .scan(child, expectedRows);
     }
 
     /// Whether a child with this key needs a parent. Throws if MATCH FULL forbids the key.
@@ -238,7 +242,8 @@ return new KeyFormat.Span(prefix, prefix.concat(Bytes.copyOf(new byte[1]))).scan
     }
 
     SqlException missingParent(@Nullable Object[] values, WriteContext context) {
-        return violations(child, context).missingParent(this, Objects.requireNonNull(conversion.toChild(values)));
+        return violations(child, context)
+                .missingParent(this, Objects.requireNonNull(conversion.toChild(values)));
     }
 
     SqlException stillReferenced(@Nullable Object[] values, WriteContext context) {

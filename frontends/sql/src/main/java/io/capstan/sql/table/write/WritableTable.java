@@ -39,7 +39,7 @@ public final class WritableTable {
     private final List<TableLink> enforcedParents;
     private final List<TableLink> enforcedChildren;
     private final List<TableLink> deferrableKeys;
-private final List<Exclusion> exclusions;
+    private final List<Exclusion> exclusions;
     private final PartitionConstraint partitionConstraint;
     private final List<BoundTrigger> triggers;
 
@@ -89,8 +89,12 @@ private final List<Exclusion> exclusions;
                         .filter(index -> index.isDeferrable() && !index.isExclusion())
                         .map(index -> new TableLink(names.catalog(), table, index))
                         .toList();
-        exclusions = indexes.stream().filter(index -> index.definition().isExclusion()).map(index -> new Exclusion(names, table, index)).toList();
-SqlCatalog catalog = names.catalog();
+        exclusions =
+                indexes.stream()
+                        .filter(index -> index.definition().isExclusion())
+                        .map(index -> new Exclusion(names, table, index))
+                        .toList();
+        SqlCatalog catalog = names.catalog();
         triggers = BoundTrigger.of(names, table);
         triggerTimings =
                 (stored.hasDescendants() ? catalog.withDescendants(table) : List.of(table))
@@ -218,7 +222,7 @@ SqlCatalog catalog = names.catalog();
                 && enforcedParents.isEmpty()
                 && enforcedChildren.isEmpty()
                 && deferrableKeys.isEmpty()
-&& exclusions.isEmpty()
+                && exclusions.isEmpty()
                 && definition().storage().keyspace().transactional();
     }
 
