@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.ShapePart;
 import io.capstan.sql.function.json.JsonAccess;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
@@ -172,6 +173,11 @@ record CompositeBinder(ExpressionBinder binder) {
                 && steps.size() == 1
                 && last instanceof Expr.Subscript step) {
             return characterOfName(container, step);
+        }
+        if (ShapePart.exists(container.type())
+                && steps.size() == 1
+                && last instanceof Expr.Subscript step) {
+            return new ShapePart(container.value(), subscript(step.index(), 0));
         }
         if (!container.type().hasElements()) {
             throw cannotSubscript(container.type()).at(container.position());

@@ -152,7 +152,10 @@ record FunctionBinder(ExpressionBinder binder) {
 
     /// `date(x)` means `x::date`.
     private Optional<Expression> asCast(String name, List<Operand> operands) {
-        if (operands.size() != 1 || functions().kindOf(name).isPresent()) {
+        if (operands.size() != 1
+                || (functions().kindOf(name).isPresent()
+                        && (TypeNames.find(name).isEmpty()
+                                || functions().find(name, Operand.types(operands)).isPresent()))) {
             return Optional.empty();
         }
         return TypeNames.find(name)

@@ -62,6 +62,11 @@ public record ResolvedCall(
         return body.identity().sqlName() + "(" + String.join(", ", written) + ")";
     }
 
+    /// The `=` and `<` of geometric values compare sizes, so plans must not hash or order by them.
+    public boolean takesShapes() {
+        return !argumentTypes.isEmpty() && argumentTypes.getFirst().category() == 'G';
+    }
+
     public boolean isStrict() {
         return definition.isStrict();
     }

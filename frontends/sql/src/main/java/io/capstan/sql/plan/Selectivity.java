@@ -76,7 +76,9 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
             case LogicalExpression.Not not -> tried(condition, 1 - of(not.operand()));
             case LogicalExpression.Is test when test.expected() == null ->
                     tried(condition, test.negated() ? 1 - RARE : RARE);
-            case ArrayComparison list when list.operator().name().equals(list.all() ? "<>" : "=") ->
+            case ArrayComparison list
+                    when list.operator().name().equals(list.all() ? "<>" : "=")
+                            && !list.operator().takesShapes() ->
                     list.all() ? present(list.left()) - membership(list) : membership(list);
             case Call call when call.isInfix("=") ->
                     1

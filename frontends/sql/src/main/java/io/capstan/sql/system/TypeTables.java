@@ -51,7 +51,7 @@ final class TypeTables {
                         BOOL,
                         row -> row.type().isPreferred() && !row.type().isDomain())
                 .flags(true, "typisdefined")
-                .constant("typdelim", CHAR, ',')
+                .column("typdelim", CHAR, row -> row.type().kind().delimiter())
                 .column("typrelid", OID, TypeInfo::relationOid)
                 .constant("typsubscript", REGPROC, 0)
                 .column("typelem", OID, TypeInfo::elementOid)

@@ -14,15 +14,17 @@ final class ArrayParser {
             Pattern.compile("\\s*+\\[(?:([+-]?\\d{1,10}):)?([+-]?\\d{1,10})]");
 
     private final String text;
+    private final char delimiter;
     private final List<@Nullable Object> elements = new ArrayList<>();
     private int at;
 
-    private ArrayParser(String text) {
+    private ArrayParser(String text, char delimiter) {
+        this.delimiter = delimiter;
         this.text = text;
     }
 
-    static ArrayValue parse(String text) {
-        return new ArrayParser(text).array();
+    static ArrayValue parse(String text, char delimiter) {
+        return new ArrayParser(text, delimiter).array();
     }
 
     private ArrayValue array() {
@@ -60,7 +62,7 @@ final class ArrayParser {
         if (depth == 1 && accept('}')) return List.of(0);
         var lengths = new ArrayList<>(item(depth));
         int count = 1;
-        while (accept(',')) {
+        while (accept(delimiter)) {
             require(item(depth).equals(lengths));
             count++;
         }
@@ -86,7 +88,7 @@ final class ArrayParser {
         int start = at;
         var out = new StringBuilder();
         int length = 0;
-        for (char c = next(); c != ',' && c != '}'; c = next()) {
+        for (char c = next(); c != delimiter && c != '}'; c = next()) {
             require(c != '{' && c != '"');
             out.append(c == '\\' ? next() : c);
             if (!Texts.isSpace(c)) length = out.length();

@@ -14,11 +14,14 @@ public final class CompositeText {
                 nest(
                         array,
                         '{',
+                        element.kind().delimiter(),
                         '}',
                         value ->
                                 value == null
                                         ? "NULL"
-                                        : quoteElement(TextFormat.format(element, value, context)));
+                                        : quoteElement(
+                                                TextFormat.format(element, value, context),
+                                                element.kind().delimiter()));
         return array.dimensions().stream().allMatch(dimension -> dimension.lower() == 1)
                 ? body
                 : bounds(array) + "=" + body;
@@ -34,12 +37,21 @@ public final class CompositeText {
     /// Lists the elements with commas between them and one level of brackets for each dimension.
     public static String nest(
             ArrayValue array, char open, char close, Function<@Nullable Object, String> printer) {
+        return nest(array, open, ',', close, printer);
+    }
+
+    private static String nest(
+            ArrayValue array,
+            char open,
+            char delimiter,
+            char close,
+            Function<@Nullable Object, String> printer) {
         int depth = Math.max(1, array.dimensions().size());
         var out = new StringBuilder().repeat(open, depth);
         for (int i = 0; i < array.size(); i++) {
             if (i > 0) {
                 int ended = dimensionsEndingBefore(array, i);
-                out.repeat(close, ended).append(',').repeat(open, ended);
+                out.repeat(close, ended).append(delimiter).repeat(open, ended);
             }
             ValueLimits.checkLength(out.append(printer.apply(array.elements().get(i))).length());
         }
@@ -76,8 +88,8 @@ public final class CompositeText {
         return ended;
     }
 
-    private static String quoteElement(String text) {
-        if (!needsQuotes(text, "{},\"\\") && !text.equalsIgnoreCase("null")) return text;
+    private static String quoteElement(String text, char delimiter) {
+        if (!needsQuotes(text, "{}\"\\" + delimiter) && !text.equalsIgnoreCase("null")) return text;
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 

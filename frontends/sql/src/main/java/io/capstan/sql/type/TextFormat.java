@@ -80,7 +80,9 @@ public final class TextFormat {
         ValueLimits.checkLength(text.length());
         if (type.isArray() || type.is(SqlType.JSON) || type.is(SqlType.JSONB))
             context.reserveValue(ValueEstimates.ofParsed(text));
-        if (type.isArray()) return parseElements(type.element(), ArrayParser.parse(text), context);
+        if (type.isArray())
+            return parseElements(
+                    type.element(), ArrayParser.parse(text, type.kind().delimiter()), context);
         return switch (type.kind()) {
             case BOOL -> parseBoolean(text);
             case INT2 -> Integers.parse(text, Short.MIN_VALUE, Short.MAX_VALUE, "smallint");

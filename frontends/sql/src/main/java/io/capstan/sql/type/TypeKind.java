@@ -1,5 +1,12 @@
 package io.capstan.sql.type;
 
+import io.capstan.sql.type.geometry.Box;
+import io.capstan.sql.type.geometry.Chain;
+import io.capstan.sql.type.geometry.Circle;
+import io.capstan.sql.type.geometry.Line;
+import io.capstan.sql.type.geometry.Point;
+import io.capstan.sql.type.geometry.Segment;
+
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +36,14 @@ public enum TypeKind {
     JSON(114, 199, "json", -1, 'U', Representation.STRING),
     JSONB(3802, 3807, "jsonb", -1, 'U', Representation.JSON),
     JSONPATH(4072, 4073, "jsonpath", -1, 'U', new JsonPathType()),
+    MONEY(790, 791, "money", 8, 'N', new MoneyType()),
+    POINT(600, 1017, "point", 16, 'G', new ShapeType<>(Point.class)),
+    LINE(628, 629, "line", 24, 'G', new ShapeType<>(Line.class)),
+    LSEG(601, 1018, "lseg", 32, 'G', new ShapeType<>(Segment.class)),
+    BOX(603, 1020, "box", 32, 'G', new ShapeType<>(Box.class)),
+    PATH(602, 1019, "path", -1, 'G', new ShapeType<>(Chain.class)),
+    POLYGON(604, 1027, "polygon", -1, 'G', new ShapeType<>(Chain.class)),
+    CIRCLE(718, 719, "circle", 24, 'G', new ShapeType<>(Circle.class)),
     INT4RANGE(3904, 3905, "int4range", -1, 'R', new RangeType(false, 'i')),
     INT8RANGE(3926, 3927, "int8range", -1, 'R', new RangeType(false, 'd')),
     NUMRANGE(3906, 3907, "numrange", -1, 'R', new RangeType(false, 'i')),
@@ -140,6 +155,11 @@ public enum TypeKind {
     /// Whether the catalog defines the types of this kind.
     boolean isOfUserTypes() {
         return this == ENUM || this == CITEXT || this == ARRAY_DOMAIN;
+    }
+
+    /// What stands between the elements in the text of an array.
+    public char delimiter() {
+        return this == BOX ? ';' : ',';
     }
 
     public boolean hasArrayType() {

@@ -16,7 +16,7 @@ public final class TypeNames {
     /// Types of PostgreSQL that are refused as unsupported rather than unknown.
     private static final Pattern UNSUPPORTED =
             Pattern.compile(
-                    "money|xml|point|line|lseg|box|path|polygon|circle"
+                    "xml"
                             + "|tsvector|tsquery|pg_lsn|tid|cid|xid8|refcursor"
                             + "|reg(oper|operator|config|dictionary|collation)");
 

@@ -65,6 +65,7 @@ public final class Aggregates {
                         "timestamptz",
                         "interval",
                         "timetz",
+                        "money",
                         "anyenum",
                         "citext",
                         "inet",

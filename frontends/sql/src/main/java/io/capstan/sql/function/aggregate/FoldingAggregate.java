@@ -27,7 +27,7 @@ public record FoldingAggregate<S>(
     }
 
     /// For a step whose rounding or overflow depends on the order of the rows.
-    FoldingAggregate<S> inRowOrder() {
+    public FoldingAggregate<S> inRowOrder() {
         return new FoldingAggregate<>(stateClass, step, finish, false);
     }
 

@@ -28,6 +28,7 @@ final class Comparisons {
                     "timestamptz",
                     "interval",
                     "timetz",
+                    "money",
                     "bit",
                     "varbit",
                     "inet",

@@ -123,6 +123,17 @@ public enum Setting implements SettingDefinition {
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),
     LC_CTYPE("lc_ctype", "C", READ_ONLY, "The locale of character classes."),
     LC_MESSAGES("lc_messages", "C", fixed("c|posix|en_.*"), "Messages are in English."),
+    LC_MONETARY("lc_monetary", "C", fixed("c|posix|c\\.utf-?8|en_us.*"), "Money is in dollars."),
+    LC_NUMERIC(
+            "lc_numeric",
+            "C",
+            fixed("c|posix|c\\.utf-?8|en_us.*"),
+            "Numbers have a decimal point."),
+    LC_TIME(
+            "lc_time",
+            "C",
+            fixed("c|posix|c\\.utf-?8|en_.*"),
+            "Months and days have English names."),
     LOCK_TIMEOUT("lock_timeout", "0", DURATION, "How long a statement may wait for one lock."),
     LOG_MIN_DURATION(
             "log_min_duration_statement",

@@ -1,0 +1,30 @@
+CREATE TABLE shapes (id int PRIMARY KEY, p point, l line, s lseg, b box, t path, g polygon, c circle);
+INSERT INTO shapes VALUES (1, '1, 2', '{1,-1,0}', '0,0,3,4', '(0,0,2,3)', '[(0,0),(3,0),(3,4)]', '(0,0),(4,0),(4,4),(2,1),(0,4)', '<(1,1),2>'), (2, ' ( -1e3 , 0.5 ) ', '[(0,1),(5,1)]', '((1,5),(1,-5))', '((3,2),(0,0))', '(1,1,2,2,0,5)', '((1,0.5),(3,0.5),(2,0.8))', '((5,5),1)'), (3, '(2,2)', '(2,0),(2,1)', '[(5,5),(6,7)]', '5,5,4,9', '(7,7)', '(1,2,3,2,2,0.5)', '0,0,9');
+SELECT *, p[0], p[2], b[1], l[2], area(b), area(t), @@ g, @-@ t, # g, box(c), circle(g), polygon(b), g::box, point(s), popen(t), to_json(c) FROM shapes;
+SELECT a.id, z.id, a.p <-> z.g, a.p ## z.s, a.s ## z.b, a.l # z.l, a.b # z.b, a.g @> z.g, a.g && z.g, a.g <-> z.g, a.t <-> z.t, a.c <-> z.g, a.t ?# z.t, a.b * z.p, a.c / z.p, a.t + z.t FROM shapes a, shapes z;
+SELECT a.id, z.id FROM shapes a JOIN shapes z ON a.b = z.b;
+SELECT id FROM shapes WHERE b IN (SELECT b FROM shapes WHERE id = 1) AND b = ANY ('{(6,1),(0,0);(1,1),(0,0)}') AND c < '0,0,5';
+SELECT id FROM shapes ORDER BY p <-> '(0,0)'; -- ordered
+ANALYZE shapes;
+CREATE INDEX ON shapes ((p[0]));
+SELECT id FROM shapes WHERE p[0] = 1 AND b = '0,0,1,6';
+SELECT array_agg(b ORDER BY id), array_agg(p ORDER BY id), point('(1,2)'), int4range('[1,2]') FROM shapes;
+SELECT DISTINCT p FROM shapes;
+SELECT p = p FROM shapes;
+SELECT b FROM shapes ORDER BY b;
+CREATE INDEX ON shapes (b);
+SELECT '(1,2'::point;
+SELECT '(1,1e999)'::point;
+SELECT '{0,0,1}'::line;
+SELECT '[(1,2),(3,4)]'::box;
+SELECT '(1,2,3)'::polygon;
+SELECT '<(1,2),-1>'::circle;
+SELECT polygon(path '[(1,1),(2,2)]');
+SELECT point(1, 1) / point(0, 0);
+CREATE TABLE prices (m money PRIMARY KEY);
+INSERT INTO prices VALUES ('$1,234.565'), ('(2)'), (3), (4.005), ('-92233720368547758.08');
+SELECT m, m::numeric, m / 3, m / '2'::money FROM prices ORDER BY m; -- ordered
+SELECT sum(m), max(m), sum(1.5::float8 * m) FROM prices WHERE m > '-5';
+SELECT '92233720368547758.08'::money;
+SELECT '1x'::money;
+SELECT '1'::money + 1;
