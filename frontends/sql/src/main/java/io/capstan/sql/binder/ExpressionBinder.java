@@ -125,7 +125,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             case Expr.Default _ ->
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR, "DEFAULT is not allowed in this context");
-            case Expr.ColumnRef reference -> columnOrCall(reference);
+            case Expr.ColumnRef reference -> columnOrCall(reference).value();
             case Expr.Star star -> wholeRow(star);
             case Expr.Unary unary ->
                     coercions().prefixOperator(unary.operator(), operand(unary.operand()));
@@ -162,15 +162,16 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     /// `t.f` means `f(t)` if the table has no such column.
-    private Expression columnOrCall(Expr.ColumnRef reference) {
+    NamedValue columnOrCall(Expr.ColumnRef reference) {
         try {
-            return column(reference).value();
+            return column(reference);
         } catch (SqlException missing) {
             if (missing.state() != SqlState.UNDEFINED_COLUMN || reference.qualifier().isEmpty())
                 throw missing;
             var row = new Expr.Star(reference.qualifier(), reference.position());
             return new FunctionBinder(this)
                     .asAttribute(reference.name(), row, bind(row).type())
+                    .map(call -> new NamedValue(reference.name(), call, reference.position()))
                     .orElseThrow(() -> missing);
         }
     }

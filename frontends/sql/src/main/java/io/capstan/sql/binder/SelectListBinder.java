@@ -52,7 +52,7 @@ record SelectListBinder(ExpressionBinder binder) {
                             .asColumnsOfRelation(access.row())
                             .map(this::star)
                             .orElseGet(() -> fields(access.row()));
-            case Expr.ColumnRef column -> List.of(binder.column(column));
+            case Expr.ColumnRef column -> List.of(binder.columnOrCall(column));
             case Expr.ScalarSubquery subquery ->
                     List.of(new SubqueryBinder(binder).scalar(subquery));
             default ->

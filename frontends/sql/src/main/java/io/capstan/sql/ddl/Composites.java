@@ -34,8 +34,11 @@ record Composites(SchemaEdit edit) {
     }
 
     void alter(TypeDdl.AlterComposite alter) {
-        for (TypeDdl.AttributeChange change : alter.changes())
-            edit.put(changed(require(alter.name()), change));
+        for (TypeDdl.AttributeChange change : alter.changes()) {
+            CompositeDefinition type = changed(require(alter.name()), change);
+            edit.put(type);
+            new TypedTables(edit).passOn(type, change, alter.cascade());
+        }
     }
 
     /// COMMENT ON COLUMN. Returns false if it names no composite type.

@@ -44,7 +44,7 @@ record MaterializedViews(SchemaEdit edit) {
                         table.traits()
                                 .withQuery(
                                         new MaterializedQuery(
-                                                create.queryText(),
+                                                TypeMentions.qualified(edit, create.queryText()),
                                                 dependencies,
                                                 written.withData()))));
         return rows;
@@ -133,7 +133,7 @@ record MaterializedViews(SchemaEdit edit) {
                 && index.parts().stream().allMatch(part -> part.expression() == null);
     }
 
-    private static boolean isPopulated(TableDefinition table) {
+    static boolean isPopulated(TableDefinition table) {
         return Objects.requireNonNull(table.traits().query()).populated();
     }
 

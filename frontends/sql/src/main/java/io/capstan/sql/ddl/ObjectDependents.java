@@ -6,6 +6,7 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableType;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.table.ObjectDescriptions;
@@ -100,7 +101,11 @@ final class ObjectDependents {
         if (dependency.strength() == SchemaObject.Strength.NORMAL)
             drop.noteDependent(
                     loss == null ? descriptions.of(dependent) : loss.description(), cause);
-        if (loss == null) remove(List.of(dependent));
+        if (dependent instanceof TableType typed)
+            drop.removeRelations(
+                    edit.catalog().object(TableDefinition.class, typed.parentOid()).stream()
+                            .toList());
+        else if (loss == null) remove(List.of(dependent));
         else edit.put(loss.rest());
     }
 

@@ -148,7 +148,9 @@ record Policies(SchemaEdit edit) {
                         + " WHERE ";
         return "("
                 + ExplicitViewText.withAllSchemas(
-                                start + written.text(), names, names.withoutSearchPath())
+                                TypeMentions.qualified(edit, start + written.text()),
+                                names,
+                                names.withoutSearchPath())
                         .substring(start.length())
                 + ")";
     }

@@ -56,11 +56,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
         refuseChainedConversions(alter.actions());
         if (alter.name().only()) edit.leaveChildrenOf(table.oid());
-        var recursive =
-                new RecursiveAlteration(
-                        edit,
-                        table.oid(),
-                        (oid, action) -> new TableAlteration(edit, edit.table(oid)).apply(action));
+        alter.actions().forEach(action -> new TypedTables(edit).requireAllowed(table, action));
+        RecursiveAlteration recursive = withDescendants(edit, table.oid());
         for (AlterAction action :
                 alter.actions().stream()
                         .sorted(Comparator.comparingInt(TableAlteration::rank))
@@ -69,6 +66,13 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             new DumpedPolicies(edit).applyIfKeyWasAdded(table.oid());
             new StorageUpdate(edit).run();
         }
+    }
+
+    static RecursiveAlteration withDescendants(SchemaEdit edit, int tableOid) {
+        return new RecursiveAlteration(
+                edit,
+                tableOid,
+                (oid, action) -> new TableAlteration(edit, edit.table(oid)).apply(action));
     }
 
     /// Sets or resets options if the statement names an index, and tells whether it does.
@@ -142,6 +146,7 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.Attach attach -> new Partitions(edit).attach(table, attach);
             case AlterAction.Detach detach -> new Partitions(edit).detach(table, detach);
             case AlterAction.Inherit change -> new Parents(edit).alter(table, change);
+            case AlterAction.SetTableType set -> new TypedTables(edit).set(table, set.type());
             case AlterAction.SetLogged set -> new Tuning(edit).setLogged(table, set.logged());
             case AlterAction.ClusterOn cluster ->
                     new Tuning(edit).clusterOn(table, cluster.index());

@@ -51,7 +51,9 @@ final class TableDerivation {
     void addColumns() {
         parents.forEach(this::enter);
         Set<String> conflicts = inherited.addFrom(parents);
-        if (clauses.bound() != null) addOptions();
+        if (clauses.ofType() != null)
+            new TypedTables(edit).addColumns(oid, create, clauses.ofType());
+        if (clauses.bound() != null || clauses.ofType() != null) addOptions();
         else addOwnColumns();
         create.columns().stream()
                 .filter(column -> column.defaultValue() != null)

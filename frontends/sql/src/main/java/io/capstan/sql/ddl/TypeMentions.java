@@ -10,8 +10,10 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.QueryText;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
@@ -22,12 +24,15 @@ import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.EnumDefinition;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MaterializedQuery;
 import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
@@ -45,6 +50,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps stored SQL in step with the types that it names. Views, defaults, checks and indexes are
 /// stored as text, so a new name for a type, its schema or an enum's label changes their text.
@@ -54,7 +60,9 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
     static String qualified(SchemaEdit edit, String query) {
         var mentions = new TypeMentions(edit, edit.context().names());
         return mentions.rewritten(
-                query, mentions.before(), (binder, text) -> binder.query(text.parse()));
+                query,
+                mentions.before(),
+                (binder, text) -> binder.withoutPolicies().query(text.parse()));
     }
 
     /// Called after the statement has made all its edits.
@@ -68,6 +76,12 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                         case TableDefinition table -> updated(table, (TableDefinition) old);
                         case ViewDefinition view -> updated(view, (ViewDefinition) old);
                         case DomainDefinition domain -> updated(domain, (DomainDefinition) old);
+                        case RowPolicy policy ->
+                                policy.withExpressions(
+                                        updated(policy.using(), policy),
+                                        updated(policy.check(), policy),
+                                        policy.dependencies());
+                        case TriggerDefinition trigger -> updated(trigger);
                         case null, default -> now;
                     };
             if (updated != null && !updated.equals(now)) edit.putUnchecked(updated);
@@ -151,6 +165,13 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
             changed = changed.with(index.mapExpressions(rewrite));
         for (CheckConstraint check : table.checks())
             changed = changed.with(check.withCondition(rewrite.apply(check.condition())));
+        ViewDefinition query = MaterializedQuery.viewOf(table).orElse(null);
+        if (query != null)
+            changed =
+                    MaterializedQuery.define(
+                            changed,
+                            updated(query, MaterializedQuery.viewOf(old).orElseThrow()),
+                            MaterializedViews.isPopulated(table));
         PartitionKey key = table.traits().key();
         return key == null
                 ? changed
@@ -172,7 +193,14 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private ViewDefinition updated(ViewDefinition view, ViewDefinition old) {
-        var relation = (View) before.relation(old);
+        Relation stored = before.relation(old);
+        var relation =
+                new View(
+                        stored.schema(),
+                        stored.name(),
+                        stored.oid(),
+                        stored.columns(),
+                        Parser.parseQuery(old.sql()));
         return view.withSql(
                 rewritten(
                         view.sql(),
@@ -185,6 +213,31 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                                                 relation.oid(),
                                                 relation.columns(),
                                                 text.parse()))));
+    }
+
+    private @Nullable String updated(@Nullable String condition, RowPolicy policy) {
+        if (condition == null) return null;
+        var table = (BaseTable) before.relation(before.catalog().table(policy.parentOid()));
+        return rewritten(
+                condition,
+                before,
+                (binder, _) ->
+                        binder.withoutPolicies()
+                                .scope(table.name(), table)
+                                .condition(Parser.parseExpression(condition), Clause.POLICY));
+    }
+
+    private TriggerDefinition updated(TriggerDefinition trigger) {
+        StoredExpression condition = trigger.condition();
+        if (condition == null) return trigger;
+        List<Column> columns =
+                before.relation(
+                                before.catalog()
+                                        .object(RelationDefinition.class, trigger.relationOid())
+                                        .orElseThrow())
+                        .columns();
+        return trigger.withCondition(
+                rewritten(condition, binder -> binder.scope("old", columns).and("new", columns)));
     }
 
     private DomainDefinition updated(DomainDefinition domain, DomainDefinition old) {

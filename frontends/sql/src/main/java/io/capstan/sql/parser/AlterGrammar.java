@@ -96,6 +96,8 @@ final class AlterGrammar {
         if (in.accept("owner", "to")) {
             return new AlterAction.SetOwner(RoleGrammar.role(in));
         }
+        if (in.accept("not", "of")) return new AlterAction.SetTableType(null);
+        if (in.accept("of")) return new AlterAction.SetTableType(NameGrammar.qualified(in));
         AlterAction security = PolicyGrammar.action(in);
         if (security != null) {
             return security;
@@ -104,16 +106,7 @@ final class AlterGrammar {
         if (tuning != null) {
             return tuning;
         }
-        in.refuseAny(
-                "ALTER TABLE ...",
-                "disable",
-                "enable",
-                "force",
-                "no",
-                "not",
-                "of",
-                "options",
-                "owner");
+        in.refuseAny("ALTER TABLE ...", "disable", "enable", "force", "no", "options", "owner");
         return switch (in.expectAny("add", "drop", "alter", "validate", "set")) {
             case "validate" -> {
                 in.expect("constraint");

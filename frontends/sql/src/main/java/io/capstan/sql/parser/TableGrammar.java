@@ -30,6 +30,8 @@ final class TableGrammar {
     private final List<TableConstraint> constraints = new ArrayList<>();
     private final List<TableClauses.Like> likes = new ArrayList<>();
 
+    private @Nullable QualifiedName ofType;
+
     private TableGrammar(Tokens in, QualifiedName name) {
         this.in = in;
         this.name = name;
@@ -70,7 +72,7 @@ final class TableGrammar {
     static Statement create(Tokens in, Persistence persistence) {
         boolean ifNotExists = ObjectGrammar.ifNotExists(in);
         var table = new TableGrammar(in, newName(in, persistence));
-        in.refuse("of", "CREATE TABLE ... OF");
+        if (in.accept("of")) return table.typed(ifNotExists, persistence);
         if (in.accept("partition", "of")) return table.partition(ifNotExists, persistence);
         if (!in.accept("(")) return table.fromQuery(ifNotExists, persistence, List.of());
         if (in.current().isName() && List.of(",", ")").contains(in.following().syntax())) {
@@ -109,6 +111,17 @@ final class TableGrammar {
 
     private Statement partition(boolean ifNotExists, Persistence persistence) {
         QualifiedName parent = NameGrammar.qualified(in);
+        readOptionsOfColumns();
+        return finish(ifNotExists, persistence, List.of(parent), PartitionGrammar.bound(in));
+    }
+
+    private Statement typed(boolean ifNotExists, Persistence persistence) {
+        ofType = NameGrammar.qualified(in);
+        readOptionsOfColumns();
+        return finish(ifNotExists, persistence, List.of(), null);
+    }
+
+    private void readOptionsOfColumns() {
         if (in.accept("(")) {
             do {
                 if (ConstraintGrammar.atTableConstraint(in))
@@ -117,7 +130,6 @@ final class TableGrammar {
             } while (in.accept(","));
             in.expect(")");
         }
-        return finish(ifNotExists, persistence, List.of(parent), PartitionGrammar.bound(in));
     }
 
     private Statement finish(
@@ -127,7 +139,9 @@ final class TableGrammar {
             TableClauses.@Nullable Bound bound) {
         TableClauses.PartitionBy partitionBy = PartitionGrammar.partitionBy(in);
         List<Option> options = options();
-        var clauses = new TableClauses(List.copyOf(likes), parents, bound, partitionBy, onCommit());
+        var clauses =
+                new TableClauses(
+                        List.copyOf(likes), parents, bound, partitionBy, onCommit(), ofType);
         if (in.accept("tablespace")) defaultTablespace(in);
         return new Ddl.CreateTable(
                 name,

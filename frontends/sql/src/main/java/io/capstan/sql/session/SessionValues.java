@@ -17,6 +17,7 @@ import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
+import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -264,6 +265,11 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public Map<Integer, Long> lastValues(List<SequenceDefinition> sequences) {
         return context.sequences().lastValues(sequences);
+    }
+
+    @Override
+    public Namespace names() {
+        return context.namesForFunction();
     }
 
     @Override

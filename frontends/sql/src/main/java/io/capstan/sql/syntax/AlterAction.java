@@ -20,6 +20,9 @@ public sealed interface AlterAction {
     /// SET NOT NULL or DROP NOT NULL.
     record SetNotNull(String column, boolean notNull) implements AlterAction {}
 
+    /// `OF type`, or NOT OF if there is no type.
+    record SetTableType(@Nullable QualifiedName type) implements AlterAction {}
+
     /// `SET DATA TYPE type [USING expression]`.
     record SetType(
             String column, TypeName type, @Nullable QualifiedName collation, @Nullable Expr using)

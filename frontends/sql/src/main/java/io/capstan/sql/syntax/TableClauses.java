@@ -13,7 +13,8 @@ public record TableClauses(
         List<QualifiedName> parents,
         @Nullable Bound bound,
         @Nullable PartitionBy partitionBy,
-        @Nullable OnCommit onCommit) {
+        @Nullable OnCommit onCommit,
+        @Nullable QualifiedName ofType) {
 
     /// `LIKE source INCLUDING ...`, which stands after `columnsBefore` column definitions.
     public record Like(QualifiedName source, Set<Including> including, int columnsBefore) {}

@@ -2,11 +2,8 @@ package io.capstan.sql.system;
 
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.StatementBinder;
-import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Namespace;
-import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -14,7 +11,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.SqlType;
-import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,15 +25,6 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
                     TableColumn.of(1, "last_value", SqlType.INT8).withNotNull(true),
                     TableColumn.of(2, "log_cnt", SqlType.INT8).withNotNull(true),
                     TableColumn.of(3, "is_called", SqlType.BOOL).withNotNull(true));
-
-    /// The names that an index expression can use: functions, but no relations.
-    private record FunctionsOnly(FunctionCatalog functions, TypeContext typeContext)
-            implements Namespace {
-        @Override
-        public Optional<Relation> relation(@Nullable String schema, String name) {
-            return Optional.empty();
-        }
-    }
 
     static Stream<PgAttributeRow> all(CatalogObjects objects) {
         return objects.relations().flatMap(relation -> of(objects, relation));
@@ -118,13 +105,7 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
     }
 
     private static SqlType typeOf(CatalogObjects objects, TableDefinition table, Expr key) {
-        var names = new FunctionsOnly(objects.session().functionCatalog(), TypeContext.UTC);
-        var binder =
-                StatementBinder.withoutParameters(
-                        names,
-                        (_, _) -> {
-                            throw new IllegalStateException("an index expression changes rows");
-                        });
+        StatementBinder binder = StatementBinder.forDefinitions(objects.session().names());
         List<Column> columns =
                 table.columns().stream()
                         .map(column -> new Column(column.name(), column.type(), column.number()))

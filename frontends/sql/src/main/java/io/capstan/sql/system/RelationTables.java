@@ -19,6 +19,7 @@ import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.TableTuning;
+import io.capstan.sql.schema.TableType;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.system.RelationInfo.Sequence;
 import java.util.ArrayList;
@@ -58,7 +59,13 @@ final class RelationTables {
                 .column("relname", NAME, RelationInfo::name)
                 .column("relnamespace", OID, row -> row.schema().oid())
                 .lookup("reltype", OID, UserTypeTables::typeOf)
-                .constant("reloftype", OID, 0)
+                .lookup(
+                        "reloftype",
+                        OID,
+                        (objects, row) ->
+                                TableType.of(objects.catalog(), row.oid())
+                                        .map(TableType::typeOid)
+                                        .orElse(0))
                 .constant("relowner", OID, Oids.OWNER)
                 .column("relam", OID, RelationTables::accessMethod)
                 .constant("relfilenode", OID, 0)

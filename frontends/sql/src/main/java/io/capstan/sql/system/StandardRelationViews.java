@@ -9,6 +9,7 @@ import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SequenceDefinition.Options;
+import io.capstan.sql.schema.TableType;
 import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.type.SqlType;
@@ -55,7 +56,10 @@ final class StandardRelationViews {
                 .nulls(NAME, "user_defined_type_catalog", "user_defined_type_schema")
                 .nulls(NAME, "user_defined_type_name")
                 .lookup("is_insertable_into", VARCHAR, Updatability::takesRows)
-                .constant("is_typed", VARCHAR, false)
+                .lookup(
+                        "is_typed",
+                        VARCHAR,
+                        (objects, row) -> TableType.of(objects.catalog(), row.oid()).isPresent())
                 .nulls(VARCHAR, "commit_action")
                 .build();
     }

@@ -10,6 +10,7 @@ import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,14 @@ final class StatisticsViews {
                 .build();
     }
 
+    /// Statistics store the type without an enum's labels.
+    private static SqlType shownType(AnalyzedColumn column) {
+        SqlType declared = column.table().definition().column(column.statistics().number()).type();
+        return declared.kind() == TypeKind.ENUM && declared.is(column.statistics().type())
+                ? declared
+                : column.statistics().type();
+    }
+
     /// The statistics show values of the rows, so they need the privilege to read those.
     private static Stream<AnalyzedColumn> readableColumns(CatalogObjects objects) {
         SystemSession session = objects.session();
@@ -161,7 +170,7 @@ final class StatisticsViews {
     }
 
     private static String text(CatalogObjects objects, AnalyzedColumn column, Object value) {
-        return TextFormat.format(column.statistics().type(), value, objects.session());
+        return TextFormat.format(shownType(column), value, objects.session());
     }
 
     private static SystemTable<?> tableReads(String name, int oid) {

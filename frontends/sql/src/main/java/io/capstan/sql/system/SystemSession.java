@@ -6,6 +6,7 @@ import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.ColumnStatistics;
+import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -103,6 +104,9 @@ public interface SystemSession extends TypeContext {
     Map<Integer, Long> lastValues(List<SequenceDefinition> sequences);
 
     FunctionCatalog functionCatalog();
+
+    /// The names with which stored expressions are bound.
+    Namespace names();
 
     /// Read once for a statement.
     StatisticsSummary statisticsSummary(int tableOid);

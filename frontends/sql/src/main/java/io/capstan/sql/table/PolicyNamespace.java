@@ -5,6 +5,8 @@ import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.type.Collation;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,16 @@ public record PolicyNamespace(CatalogNamespace names, int viewOid) implements Na
     @Override
     public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
         return names.routines(schema, name);
+    }
+
+    @Override
+    public Optional<SqlType> type(@Nullable String schema, String name) {
+        return names.type(schema, name);
+    }
+
+    @Override
+    public Optional<Collation> collation(@Nullable String schema, String name) {
+        return names.collation(schema, name);
     }
 
     @Override
