@@ -7,6 +7,7 @@ import io.capstan.sql.execution.Compute;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
@@ -94,6 +95,12 @@ record AssignmentBinder(ExpressionBinder binder, Relation table) {
                 return i;
             }
         }
+        if (Column.isSystemName(name.value()) && table instanceof BaseTable)
+            throw SqlErrors.of(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot assign to system column \"%s\"",
+                            name.value())
+                    .at(name.position());
         throw new SqlException(
                         SqlState.UNDEFINED_COLUMN,
                         "column \""

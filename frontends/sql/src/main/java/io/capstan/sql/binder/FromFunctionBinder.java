@@ -2,10 +2,12 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -13,6 +15,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +23,10 @@ import java.util.List;
 /// Binds a function in FROM. A function that returns records gives one column for each field.
 record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, String alias) {
     BoundFrom bind() {
+        if (!function.rowsFrom().isEmpty()) return bindRowsFrom();
         BindingState state = binder.state();
         BindingState.Mark mark = state.mark();
-        List<Operand> results =
-                function.definitions().isEmpty()
-                        ? binder.operands(calls())
-                        : List.of(withListedColumns());
+        List<Operand> results = results();
         List<ProjectSet.SetCall> sets = binder.calls().setCalls();
         sets.forEach(call -> refuseNestedSets(call.arguments()));
         results.forEach(result -> refuseNestedSets(result.value().operands()));
@@ -59,6 +60,82 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
                         : state.planner.rowsOf(sets.getFirst()).orElse(BoundFrom.GUESSED_ROWS),
                 columns,
                 state.dependencies(mark));
+    }
+
+    private List<Operand> results() {
+        return function.definitions().isEmpty()
+                ? binder.operands(calls())
+                : List.of(withListedColumns());
+    }
+
+    /// The functions give their rows side by side. One that returns no set has one row.
+    private BoundFrom bindRowsFrom() {
+        BindingState state = binder.state();
+        BindingState.Mark mark = state.mark();
+        SlotValue ordinality = state.newColumn(alias, "ordinality", SqlType.INT8);
+        List<ProjectSet.SetCall> sets = new ArrayList<>();
+        List<Compute.Output> scalars = new ArrayList<>();
+        List<NamedValue> columns = new ArrayList<>();
+        for (FromItem.Function part : function.rowsFrom()) {
+            var own =
+                    new FromFunctionBinder(
+                            new ExpressionBinder(state, binder.scope(), Clause.FROM_FUNCTION),
+                            part,
+                            alias);
+            List<Operand> results = own.results();
+            List<ProjectSet.SetCall> ownSets = own.binder.calls().setCalls();
+            ownSets.forEach(call -> own.refuseNestedSets(call.arguments()));
+            results.forEach(result -> own.refuseNestedSets(result.value().operands()));
+            sets.addAll(ownSets);
+            String name =
+                    ownSets.stream()
+                            .findFirst()
+                            .flatMap(call -> call.function().columnName())
+                            .orElse(
+                                    function.rowsFrom().size() == 1 && results.size() == 1
+                                            ? alias
+                                            : ColumnNames.of(part.call()));
+            if (ownSets.isEmpty()) {
+                Operand result = results.getFirst();
+                SlotValue value = state.newColumn(alias, name, result.type());
+                scalars.add(
+                        new Compute.Output(inFirstRow(result.value(), ordinality), value.slot()));
+                results = List.of(result.with(value));
+            }
+            columns.addAll(columns(results, name));
+        }
+        if (!scalars.isEmpty()) sets.add(oneRow());
+        if (function.withOrdinality())
+            columns.add(new NamedValue(ordinality.name(), ordinality, SqlException.NO_POSITION));
+        Operator rows = new ProjectSet(SourceOperator.oneRow(), sets, ordinality.slot());
+        return BoundFrom.unnamed(
+                scalars.isEmpty() ? rows : new Compute(rows, scalars),
+                BoundFrom.GUESSED_ROWS,
+                columns,
+                state.dependencies(mark));
+    }
+
+    private Expression inFirstRow(Expression value, SlotValue ordinality) {
+        Expression first =
+                binder.coercions()
+                        .operator(
+                                "=",
+                                new Operand(ordinality, SqlException.NO_POSITION),
+                                new Operand(
+                                        new Constant(1L, SqlType.INT8), SqlException.NO_POSITION));
+        return new Conditional.Case(
+                List.of(first), List.of(value), new Constant(null, value.type()), value.type());
+    }
+
+    private ProjectSet.SetCall oneRow() {
+        var own = new ExpressionBinder(binder.state(), binder.scope(), Clause.FROM_FUNCTION);
+        var one = new Expr.IntegerLiteral(1, SqlException.NO_POSITION);
+        var _ =
+                own.bind(
+                        Expr.FunctionCall.of(
+                                QualifiedName.builtIn("generate_series", SqlException.NO_POSITION),
+                                List.of(one, one)));
+        return own.calls().setCalls().getFirst();
     }
 
     private Operand withListedColumns() {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.syntax.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,6 @@ final class NameErrors {
 
     private static final String UNREACHABLE =
             ", but it cannot be referenced from this part of the query.";
-    private static final List<String> SYSTEM_COLUMNS =
-            List.of("ctid", "xmin", "xmax", "cmin", "cmax", "tableoid");
 
     private record Suggestion(String table, String column, int edits) {}
 
@@ -49,7 +48,7 @@ final class NameErrors {
 
     static SqlException missingColumn(Scope scope, Expr.ColumnRef reference) {
         String name = reference.name();
-        if (SYSTEM_COLUMNS.contains(name)) {
+        if (Column.isSystemName(name)) {
             return SqlException.unsupported("system column " + name).at(reference.position());
         }
         boolean qualified = !reference.qualifier().isEmpty();

@@ -462,6 +462,8 @@ final class QueryPrinter {
                 alias(item);
             }
             case FromItem.Function function -> {
+                if (!function.rowsFrom().isEmpty() || !function.definitions().isEmpty())
+                    throw QueryMeaning.unprintable(function);
                 out.write(readsAny(function.call(), siblings) ? "LATERAL " : "");
                 expressions.of(function.call()).write();
                 out.write(function.withOrdinality() ? " WITH ORDINALITY" : "");

@@ -14,10 +14,12 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds expressions over rows that the caller supplies: defaults, checks, SET, RETURNING. A row is
@@ -62,6 +64,33 @@ public final class RowScope {
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
         return new RowScope(state, outer, names.concat(added), SlotList.of(all));
+    }
+
+    /// For the RETURNING of INSERT, whose rows get one more value: the `xmax` of the only table. It
+    /// tells a row that ON CONFLICT has updated from a new one, where it is 0.
+    public RowScope andXmax() {
+        ScopeTable table = names.tables().getFirst();
+        SlotValue xmax = state.newColumn(table.name(), "xmax", SqlType.XID);
+        var extended =
+                new ScopeTable(
+                        table.name(),
+                        table.relation(),
+                        table.columns(),
+                        table.rowFields(),
+                        table.wholeRow(),
+                        table.presence(),
+                        () ->
+                                Stream.concat(
+                                                table.systemColumns().get().stream(),
+                                                Stream.of(
+                                                        new NamedValue(
+                                                                "xmax",
+                                                                xmax,
+                                                                SqlException.NO_POSITION)))
+                                        .toList());
+        BitSet all = slots.toSet();
+        all.set(xmax.slot());
+        return new RowScope(state, outer, VisibleNames.of(extended), SlotList.of(all));
     }
 
     /// This scope with a row whose columns keep their `alias` in the text of an expression, as

@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.PartTraits;
@@ -39,6 +40,12 @@ record ForeignKeys(SchemaEdit edit) {
                     .withDetail("This feature is not yet supported on partitioned tables.");
         Indexes.requirePartCount(written.columns().size());
         List<Integer> columns = numbers(child, written.columns());
+        AlterationChecks.requireAssignable(written, child);
+        if (written.referencedColumns().stream().distinct().count()
+                < written.referencedColumns().size())
+            throw new SqlException(
+                    SqlState.INVALID_FOREIGN_KEY,
+                    "foreign key referenced-columns list must not contain duplicates");
         List<Integer> parentColumns =
                 written.referencedColumns().isEmpty()
                         ? primaryKey(parent).columns()
@@ -133,6 +140,10 @@ record ForeignKeys(SchemaEdit edit) {
         List<Integer> numbers = new ArrayList<>();
         for (String name : names) {
             Optional<TableColumn> column = table.column(name);
+            if (column.isEmpty() && Column.isSystemName(name))
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "system columns cannot be used in foreign keys");
             if (column.isEmpty())
                 throw SqlErrors.of(
                         SqlState.UNDEFINED_COLUMN,

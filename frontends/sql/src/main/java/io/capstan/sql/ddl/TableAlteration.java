@@ -53,6 +53,7 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         }
         TableDefinition table = edit.requireStored(alter.name());
         MaterializedViews.requireAllowed(alter, table);
+        AlterationChecks.require(alter.actions(), table);
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
         refuseChainedConversions(alter.actions());
         if (alter.name().only()) edit.leaveChildrenOf(table.oid());

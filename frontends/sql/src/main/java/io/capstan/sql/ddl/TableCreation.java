@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.VariableValues;
+import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.plan.QueryPlan;
@@ -46,7 +47,8 @@ record TableCreation(SchemaEdit edit) {
     OptionalLong createFromQuery(Ddl.CreateTableAs create) {
         VariableValues routine = edit.context().variables();
         StatementBinder binder =
-                StatementBinder.forDefinitions(edit.context().names())
+                StatementBinder.withoutParameters(
+                                edit.context().names(), DmlPlan.binder(edit.context()))
                         .withVariables(routine.variables());
         QueryPlan query = binder.query(create.query());
         BoundStatement bound = binder.finish();
@@ -68,10 +70,12 @@ record TableCreation(SchemaEdit edit) {
         new DirectoryTables(edit).update(edit.catalogOfStorage());
         if (!create.withData()) return OptionalLong.empty();
         edit.context().useRows(bound.relations());
-        return OptionalLong.of(
+        long rows =
                 fill(
                         edit.table(table.oid()),
-                        query.open(bound.start(edit.context(), routine.values().get()))));
+                        query.open(bound.start(edit.context(), routine.values().get())));
+        if (bound.modifies()) edit.context().writes().finish();
+        return OptionalLong.of(rows);
     }
 
     long fill(TableDefinition table, RowCursor source) {

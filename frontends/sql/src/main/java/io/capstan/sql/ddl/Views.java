@@ -17,6 +17,8 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.With;
 import io.capstan.sql.table.CatalogNamespace;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +28,12 @@ import java.util.stream.Stream;
 /// CREATE VIEW, and the search for the views that a change would break.
 record Views(SchemaEdit edit) {
     void create(Ddl.CreateView create) {
+        With with = create.query().with();
+        if (with != null
+                && with.tables().stream().anyMatch(table -> table.statement() instanceof Dml))
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "views must not contain data-modifying statements in WITH");
         StatementBinder binder =
                 StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
         QueryPlan query = binder.query(create.query());

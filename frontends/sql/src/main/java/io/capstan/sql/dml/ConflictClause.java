@@ -145,7 +145,7 @@ final class ConflictClause {
                 if (result == null) continue;
                 writer.requireInPlace(existing, result);
                 RowChange done = updates.apply(List.of(new RowChange(existing, result))).getFirst();
-                if (done != null) affected.add(done.result());
+                if (done != null) affected.addUpdated(done.result());
             }
         }
     }

@@ -8,11 +8,13 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.table.write.RowBatches;
@@ -33,6 +35,7 @@ final class InsertPlan implements DmlPlan {
     private final @Nullable Projection returning;
     private final boolean onlyInserts;
     private final boolean isPlain;
+    private final boolean returnsXmax;
 
     InsertPlan(
             Dml.Insert insert,
@@ -52,7 +55,13 @@ final class InsertPlan implements DmlPlan {
                 insert.onConflict() == null
                         ? null
                         : new ConflictClause(insert.onConflict(), destination, scope);
-        this.returning = insert.returning().isEmpty() ? null : scope.returning(insert.returning());
+        returnsXmax =
+                named instanceof BaseTable
+                        && insert.returning().stream().anyMatch(item -> namesXmax(item.expr()));
+        this.returning =
+                insert.returning().isEmpty()
+                        ? null
+                        : (returnsXmax ? scope.andXmax() : scope).returning(insert.returning());
         this.onlyInserts = alone && onConflict == null;
         this.isPlain =
                 onlyInserts
@@ -71,6 +80,11 @@ final class InsertPlan implements DmlPlan {
                                                         ? index
                                                         : insert.columns()
                                                                 .indexOf(columns.get(index))));
+    }
+
+    private static boolean namesXmax(Expr expr) {
+        return (expr instanceof Expr.ColumnRef column && column.name().equals("xmax"))
+                || Exprs.children(expr).stream().anyMatch(InsertPlan::namesXmax);
     }
 
     int valueCount() {
@@ -111,7 +125,7 @@ final class InsertPlan implements DmlPlan {
         var batches =
                 new RowBatches(newRows(execution, changes), (WriteContext) execution.context());
         changes.start(onlyInserts && batches.isLarge());
-        var affected = new AffectedRows(returning, execution);
+        var affected = new AffectedRows(returning, returnsXmax, execution);
         batches.forEach(batch -> {
             if (upsert != null) upsert.insert(batch, affected);
             else {

@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
@@ -20,6 +21,13 @@ public record Limit(Operator input, Bounds bounds) implements Operator {
         long offset = bounds.offset().evaluate(execution) instanceof Long value ? value : 0;
         long count =
                 bounds.count().evaluate(execution) instanceof Long value ? value : Long.MAX_VALUE;
+        if (count == Long.MAX_VALUE
+                && !bounds.ties().isEmpty()
+                && bounds.count() instanceof Constant constant
+                && constant.value() == null)
+            throw new SqlException(
+                    SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE,
+                    "row count cannot be null in FETCH FIRST ... WITH TIES clause");
         if (offset < 0) {
             throw new SqlException(
                     SqlState.INVALID_ROW_COUNT_IN_RESULT_OFFSET_CLAUSE,

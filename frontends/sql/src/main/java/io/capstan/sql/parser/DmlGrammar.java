@@ -1,5 +1,7 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.CurrentOf;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
@@ -92,6 +94,13 @@ final class DmlGrammar {
             return null;
         }
         List<IndexElement> target = in.optionalList(SortGrammar::indexElement);
+        for (IndexElement element : target)
+            if (element.descending() || element.nullsFirst())
+                throw new SqlException(
+                                SqlState.INVALID_COLUMN_REFERENCE,
+                                (element.descending() ? "ASC/DESC" : "NULLS FIRST/LAST")
+                                        + " is not allowed in ON CONFLICT clause")
+                        .at(position);
         Expr targetWhere = target.isEmpty() ? null : ExpressionGrammar.after(in, "where");
         String constraint =
                 target.isEmpty() && in.acceptPhrase("on", "constraint")
@@ -157,11 +166,27 @@ final class DmlGrammar {
         if (!several || value instanceof Expr.ScalarSubquery) {
             return List.of(new Dml.Assignment(columns, value));
         }
-        if (!(value instanceof Expr.Row row)
-                || row.fields().stream().anyMatch(Expr.Star.class::isInstance)) {
-            throw new UnsupportedSyntaxException(
-                    "SET (...) from anything but a list of values or a subquery",
-                    Exprs.start(value));
+        if (!(value instanceof Expr.Row row))
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+                    .at(Exprs.start(value));
+        if (row.fields().stream()
+                .anyMatch(field ->
+                        field instanceof Expr.Star
+                                || (field instanceof Expr.FieldAccess access
+                                        && access.field() == null))) {
+            // Only the binder knows how many values a star stands for.
+            List<SelectItem> items =
+                    row.fields().stream()
+                            .map(field -> new SelectItem(field, null, field.position()))
+                            .toList();
+            var select =
+                    new Query.Select(
+                            false, List.of(), items, List.of(), null, List.of(), null, List.of());
+            return List.of(
+                    new Dml.Assignment(
+                            columns, new Expr.ScalarSubquery(Query.of(select), row.position())));
         }
         if (row.fields().size() != columns.size()) {
             throw Tokens.error("number of columns does not match number of values", row.position());

@@ -92,8 +92,14 @@ final class FromGrammar {
                     ? subquery(in, in.parenthesized(QueryGrammar::query), true, position)
                     : withAlias(in, parenthesized(in), position);
         }
-        if (in.at("rows", "from")) {
-            throw in.unsupported("ROWS FROM");
+        if (in.accept("rows", "from")) {
+            List<FromItem.Function> parts = in.parenthesizedList(FromGrammar::partOfRowsFrom);
+            return new FromItem.Function(
+                    parts.getFirst().call(),
+                    in.accept("with", "ordinality"),
+                    alias(in, NameGrammar::name),
+                    List.of(),
+                    parts);
         }
         if (!lateral && in.at("only")) {
             return table(in, NameGrammar.table(in));
@@ -178,6 +184,19 @@ final class FromGrammar {
                 method,
                 arguments,
                 in.accept("repeatable") ? in.parenthesized(ExpressionGrammar::expression) : null);
+    }
+
+    private static FromItem.Function partOfRowsFrom(Tokens in) {
+        Expr call = CallGrammar.optionalUnqualifiedCall(in);
+        if (call == null) call = CallGrammar.call(in, NameGrammar.qualified(in));
+        return new FromItem.Function(
+                call,
+                false,
+                null,
+                in.accept("as")
+                        ? in.parenthesizedList(
+                                _ -> UserTypeGrammar.attribute(in, NameGrammar.name(in)))
+                        : List.of());
     }
 
     private static FromItem function(Tokens in, Expr call) {

@@ -230,6 +230,12 @@ final class TableGrammar {
             if (statement instanceof Command.Explain)
                 throw new UnsupportedSyntaxException(
                         "EXPLAIN of SELECT INTO", into.table().position());
+            if (statement instanceof Ddl.CreateView || statement instanceof Command.CopyTo)
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        statement instanceof Ddl
+                                ? "views must not contain SELECT INTO"
+                                : "COPY (SELECT INTO) is not supported");
             if (!(statement instanceof Query query) || firstBody(query) != into.select())
                 throw Tokens.error("SELECT ... INTO is not allowed here", into.table().position());
         }

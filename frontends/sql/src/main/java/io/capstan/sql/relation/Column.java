@@ -19,4 +19,9 @@ public record Column(String name, SqlType type, int number, boolean notNull, boo
     public Column(String name, SqlType type, int number) {
         this(name, type, number, false, false);
     }
+
+    /// Whether PostgreSQL has a system column of this name.
+    public static boolean isSystemName(String name) {
+        return name.matches("ctid|[xc]m(in|ax)|tableoid");
+    }
 }

@@ -22,15 +22,25 @@ public sealed interface FromItem {
     record Subquery(Query query, boolean lateral, Alias alias) implements FromItem {}
 
     /// A function, which is always lateral. The call is an [Expr.FunctionCall] or looks like one,
-    /// such as COALESCE.
+    /// such as COALESCE. `rowsFrom` has the functions of ROWS FROM, and `call` is then the first
+    /// one's.
     ///
     /// @param definitions the columns of a function that returns `record`: `AS t (a int)`
     record Function(
             Expr call,
             boolean withOrdinality,
             @Nullable Alias alias,
-            List<TypeDdl.Attribute> definitions)
+            List<TypeDdl.Attribute> definitions,
+            List<Function> rowsFrom)
             implements FromItem {
+        public Function(
+                Expr call,
+                boolean withOrdinality,
+                @Nullable Alias alias,
+                List<TypeDdl.Attribute> definitions) {
+            this(call, withOrdinality, alias, definitions, List.of());
+        }
+
         public Function(Expr call, boolean withOrdinality, @Nullable Alias alias) {
             this(call, withOrdinality, alias, List.of());
         }

@@ -27,7 +27,7 @@ public final class SystemTime {
     private static Optional<Expr> in(List<FromItem> from) {
         return !from.isEmpty()
                         && from.getLast()
-                                instanceof FromItem.Function(Expr.FunctionCall call, _, _, _)
+                                instanceof FromItem.Function(Expr.FunctionCall call, _, _, _, _)
                         && call.name().name().isEmpty()
                 ? Optional.of(call.arguments().getFirst())
                 : Optional.empty();

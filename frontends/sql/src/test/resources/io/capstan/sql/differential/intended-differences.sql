@@ -4,7 +4,6 @@
 -- Refused by name.
 SELECT to_tsvector('a') -- 0A000
 SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
-SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 1) -- 0A000
 SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
 
 -- Values have lower limits, which protect the heap and the stack.

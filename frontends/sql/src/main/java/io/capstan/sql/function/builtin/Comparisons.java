@@ -58,7 +58,8 @@ final class Comparisons {
         register(registry, "<=", LESS | EQUAL);
         register(registry, ">", GREATER);
         register(registry, ">=", GREATER | EQUAL);
-        registry.scalar("=(xid, xid) bool", a -> a.int8(0) == a.int8(1));
+        registry.forTypes("xid", "int4").scalar("=(xid, T) bool", a -> a.int8(0) == a.int8(1));
+        registry.forTypes("xid", "int4").scalar("<>(xid, T) bool", a -> a.int8(0) != a.int8(1));
     }
 
     private static void register(FunctionRegistry registry, String symbol, int accepted) {
