@@ -106,6 +106,11 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
                                             : "SUBSTRING(#0 SIMILAR #1 ESCAPE #2)";
                     case "overlay/3" -> "OVERLAY(#0 PLACING #1 FROM #2)";
                     case "overlay/4" -> "OVERLAY(#0 PLACING #1 FROM #2 FOR #3)";
+                    case "normalize/1" -> "NORMALIZE(#0)";
+                    case "normalize/2" -> "NORMALIZE(#0, " + field(arguments.getLast()) + ")";
+                    case "is_normalized/1" -> "(#0 IS NORMALIZED)";
+                    case "is_normalized/2" ->
+                            "(#0 IS " + field(arguments.getLast()) + " NORMALIZED)";
                     case "btrim/1" -> "TRIM(BOTH FROM #0)";
                     case "btrim/2" -> "TRIM(BOTH #1 FROM #0)";
                     case "ltrim/1" -> "TRIM(LEADING FROM #0)";

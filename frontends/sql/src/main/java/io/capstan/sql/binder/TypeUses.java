@@ -24,6 +24,7 @@ public final class TypeUses {
 
     private final List<Named> names = new ArrayList<>();
     private final List<Literal> literals = new ArrayList<>();
+    private final List<Literal> times = new ArrayList<>();
     private final Map<Integer, SqlType> rows = new TreeMap<>();
     private final Map<QualifiedName, Integer> collations = new LinkedHashMap<>();
     private boolean any;
@@ -62,6 +63,16 @@ public final class TypeUses {
     void noteLiteral(int position, String text, Object value, SqlType type) {
         if (type.userType() != null && viewDepth == 0)
             literals.add(new Literal(position, text, value, type));
+        else if (viewDepth == 0 && "DRT".indexOf(type.scalar().category()) >= 0)
+            times.add(new Literal(position, text, value, type));
+    }
+
+    /// The dates, times and intervals, whose text means what the session's settings say. Those that
+    /// are relative to the present are left out.
+    public List<Literal> fixedTimes() {
+        return times.stream()
+                .filter(time -> !time.text.matches("(?is).*(now|today|tomorrow|yesterday).*"))
+                .toList();
     }
 
     <T> T insideView(Supplier<T> binding) {

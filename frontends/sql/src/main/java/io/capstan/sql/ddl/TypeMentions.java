@@ -56,7 +56,8 @@ import org.jspecify.annotations.Nullable;
 /// stored as text, so a new name for a type, its schema or an enum's label changes their text.
 /// Binding the text in the old catalog shows where.
 record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
-    /// The query of a new view, in which every user's type has its schema.
+    /// The query of a new view, in which every user's type has its schema, and every date and time
+    /// a spelling that all sessions read alike.
     static String qualified(SchemaEdit edit, String query) {
         var mentions = new TypeMentions(edit, edit.context().names());
         return mentions.rewritten(
@@ -282,6 +283,7 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
         if (uses.names().isEmpty()
                 && uses.collations().isEmpty()
                 && uses.literals().isEmpty()
+                && uses.fixedTimes().isEmpty()
                 && uses.rows().isEmpty()) return sql;
         CatalogTypes types = edit.catalog().types();
         // The binder may also have read other texts, such as policies, with positions of their own.
@@ -313,6 +315,13 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                     && !spelling.equals(
                             TextFormat.format(literal.type(), literal.value(), TypeContext.UTC)))
                 text.replaceName(literal.position(), Identifiers.quoteLiteral(spelling));
+        }
+        for (TypeUses.Literal time : uses.fixedTimes()) {
+            if (text.hasAt(time.position(), time.text()))
+                text.replaceName(
+                        time.position(),
+                        Identifiers.quoteLiteral(
+                                TextFormat.format(time.type(), time.value(), TypeContext.UTC)));
         }
         // A constructor comes before those that it contains.
         for (int position : new ArrayList<>(uses.rows().keySet()).reversed()) {

@@ -19,7 +19,10 @@ final class TypeProperties {
     private TypeProperties() {}
 
     static boolean passedByValue(SqlType type) {
-        return type.length() > 0 && type.length() <= Long.BYTES && !type.is(SqlType.TID);
+        return type.length() > 0
+                && type.length() <= Long.BYTES
+                && !type.is(SqlType.TID)
+                && !type.name().startsWith("macaddr");
     }
 
     static char alignment(SqlType type) {
