@@ -16,6 +16,7 @@ import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.schema.Extension;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.QualifiedName;
@@ -36,9 +37,6 @@ record FunctionBinder(ExpressionBinder binder) {
     private static final List<String> FUNCTION_SCHEMAS =
             List.of("pg_catalog", "information_schema");
 
-    /// Built in here, but dumps name them in the schema of their extension.
-    private static final List<String> EXTENSION_FUNCTIONS =
-            List.of("public.uuid_generate_v4", "public.gen_random_uuid");
 
     Expression sessionValue(Expr.SessionValue value) {
         String name =
@@ -114,7 +112,7 @@ record FunctionBinder(ExpressionBinder binder) {
         String name =
                 schema == null
                                 || FUNCTION_SCHEMAS.contains(schema)
-                                || EXTENSION_FUNCTIONS.contains(call.name().toString())
+                                || (candidates.isEmpty() && Extension.anyOffers(call.name().name()))
                         ? call.name().name()
                         : call.name().toString();
         Optional<Expression> cast =

@@ -12,7 +12,7 @@ public enum Extension {
             "1.10",
             "track planning and execution statistics of all SQL statements executed",
             "pg_stat_statements pg_stat_statements_reset"),
-    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", "digest hmac gen_random_bytes"),
+    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", "crypt digest gen_random_bytes gen_salt hmac"),
     PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", ""),
     UUID_OSSP(
             "uuid-ossp",
@@ -36,7 +36,12 @@ public enum Extension {
         return Stream.of(values()).filter(extension -> extension.sqlName.equals(name)).findFirst();
     }
 
-    public String sqlName() {
+    /// Whether a call may name this built-in function in the schema of an extension.
+public static boolean anyOffers(String function) {
+ return function.equals("gen_random_uuid") || Stream.of(values()).anyMatch(extension -> extension.offers(function));
+}
+
+public String sqlName() {
         return sqlName;
     }
 

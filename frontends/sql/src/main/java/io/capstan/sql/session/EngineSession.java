@@ -41,6 +41,7 @@ final class EngineSession implements SqlSession {
         this.runner = new StatementRunner(context);
         this.offers = new LoopOffers(context);
         context.useRoutines(new SessionRoutines(this));
+context.showPreparedStatements(new NamedStatements(this)::all);
     }
 
     SessionContext context() {

@@ -19,6 +19,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,12 +54,19 @@ record NamedStatements(EngineSession session) {
                         .toList();
         PlannedStatement prepared = PlannedStatement.of(session, prepare.statement(), types);
         var _ = prepared.columns(); // fixes the result type
+prepared.markAsFromSql();
         statements.put(
                 prepare.name(),
                 session.context().accounting().prepared(prepare.statement(), prepared));
     }
 
-    /// Removes one statement, or all if `name` is null.
+    List<SystemSession.Prepared> all() {
+ List<SystemSession.Prepared> all = new ArrayList<>();
+ session.preparedStatements().forEach((name, statement) -> { if (!name.isEmpty() && statement instanceof PlannedStatement planned) all.add(planned.describe(name)); });
+ return all;
+}
+
+/// Removes one statement, or all if `name` is null.
     void deallocate(@Nullable String name) {
         if (name == null) session.preparedStatements().clear();
         else if (session.preparedStatements().remove(name) == null) throw undefined(name);

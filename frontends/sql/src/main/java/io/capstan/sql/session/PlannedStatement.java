@@ -14,6 +14,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -34,11 +35,13 @@ final class PlannedStatement implements PreparedStatement {
     private final SessionContext context;
     private final Statement statement;
     private final String query;
+private final long createdMicros;
     private @Nullable List<SqlType> parameterTypes;
     private @Nullable CatalogNamespace plannedFor;
     private @Nullable Plan plan;
     private boolean columnsFixed;
     private boolean isShort;
+private boolean fromSql;
     private @Nullable MeasuredStatement measured;
 
     private PlannedStatement(
@@ -47,6 +50,7 @@ final class PlannedStatement implements PreparedStatement {
         this.context = session.context();
         this.statement = statement;
         this.query = context.activity().query();
+this.createdMicros = context.deadline().startMicros();
         this.parameterTypes = declaredTypes;
     }
 
@@ -100,7 +104,11 @@ final class PlannedStatement implements PreparedStatement {
                 && context.state().cursors().find(fetch.cursor()).description().binary();
     }
 
-    Statement syntax() {
+    SystemSession.Prepared describe(String name) { return new SystemSession.Prepared(name, query, createdMicros, parameterTypes(), fromSql); }
+
+void markAsFromSql() { fromSql = true; }
+
+Statement syntax() {
         return statement;
     }
 

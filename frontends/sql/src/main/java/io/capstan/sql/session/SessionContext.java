@@ -37,6 +37,7 @@ import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.system.SystemCatalog;
+import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
 import io.capstan.sql.table.StoredTable;
@@ -59,6 +60,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The session as its statements see it.
@@ -91,6 +93,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private @Nullable StatementWrites writes;
     private @Nullable SqlCatalog shownCatalog;
     private @Nullable SqlCatalog todaysCatalog;
+private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
     private @Nullable Map<Integer, StatisticsSummary> shownStatistics;
     private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
@@ -341,7 +344,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return names();
     }
 
-    /// The catalog for system tables and their functions, which ask for it once per row.
+    void showPreparedStatements(Supplier<List<SystemSession.Prepared>> source) { preparedStatements = source; }
+
+List<SystemSession.Prepared> preparedStatements() { return preparedStatements.get(); }
+
+/// The catalog for system tables and their functions, which ask for it once per row.
     SqlCatalog shownCatalog() {
         CatalogNamespace current = namesForFunction();
         if (shownCatalog == null)

@@ -16,6 +16,7 @@ import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.system.SystemFunctions;
 import io.capstan.sql.table.transaction.SequenceCounter;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.time.DateTimes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,8 @@ final class SessionFunctions {
                 NotificationCommands.register(registry);
                 SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
-                registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);
+                registerSleeps(registry.volatileResult());
+registry.volatileResult().scalar("current_query() text", call -> context(call).activity().query());
             });
 
     private SessionFunctions() {}
@@ -125,8 +127,13 @@ final class SessionFunctions {
                 SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence", call.formatted(0));
     }
 
-    private static String sleep(Arguments call) {
-        long millis = (long) Math.ceil(call.float8(0) * 1000);
+    private static void registerSleeps(FunctionRegistry registry) {
+ registry.scalar("pg_sleep(float8) void", call -> sleep(call, call.float8(0)));
+ registry.scalar("pg_sleep_for(interval) void", call -> sleep(call, call.interval(0).wholeDays() * 86_400d + call.interval(0).microsBeyondDays() / 1e6));
+ registry.scalar("pg_sleep_until(timestamptz) void", call -> sleep(call, ((double) call.int8(0) - DateTimes.fromUnixMicros(call.context().clockUnixMicros())) / 1e6));
+}
+
+private static String sleep(Arguments call, double seconds) { long millis = (long) Math.ceil(seconds * 1000);
         context(call).activity().sleeping(() -> context(call).deadline().sleep(millis));
         return "";
     }

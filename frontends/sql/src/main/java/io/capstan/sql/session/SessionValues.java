@@ -148,7 +148,9 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
         return UpdatableView.writableColumns(context.names().relation(view), context.names());
     }
 
-    @Override
+    @Override public List<Prepared> preparedStatements() { return context.preparedStatements(); }
+
+@Override
     public List<ObjectUse> objectUses() {
         return ObjectUses.withRelations(context.namesForFunction());
     }

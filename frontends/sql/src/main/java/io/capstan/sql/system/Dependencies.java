@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// `pg_depend`, by which `pg_dump` orders its output. Like PostgreSQL, it leaves out what depends
 /// on built-in objects.
 final class Dependencies {
-    private static final int PG_ATTRDEF = 2604;
+    static final int PG_ATTRDEF = 2604;
     private static final char NORMAL = 'n';
     private static final char AUTOMATIC = 'a';
     private static final char INTERNAL = 'i';
@@ -125,7 +125,7 @@ final class Dependencies {
             add(address, index.definition().constraintOid(), 0, INTERNAL);
         else
             for (TableColumn column : index.table().definition().columns())
-                if (index.definition().uses(column.number()))
+                if (index.definition().uses(column.number()) || index.traits().columns().contains(column.number()))
                     add(address, index.table().oid(), column.number(), AUTOMATIC);
         if (index.traits().parentOid() == 0) return;
         add(address, index.traits().parentOid(), 0, 'P');
@@ -138,7 +138,8 @@ final class Dependencies {
         if (constraint.columns().isEmpty()) add(address, table, 0, AUTOMATIC);
         constraint.columns().forEach(column -> add(address, table, column, AUTOMATIC));
         add(address, PartitionTables.parentOf(objects, constraint), 0, 'P');
-        constraint
+        if (constraint.condition() != null) constraint.columns().forEach(column -> add(address, table, column, NORMAL));
+constraint
                 .foreignKey()
                 .ifPresent(key -> {
                     key.parentColumns()

@@ -45,7 +45,11 @@ final class ExtensionTables {
                         : Stream.empty());
     }
 
-    private static AddedRows.Row comment(int oid, int systemTable, String text) {
+    static Optional<String> initialComment(CatalogObjects objects, long oid) {
+ return initialComments(objects).filter(row -> Objects.equals(row.values.get("objoid"), (int) oid)).findFirst().map(row -> String.valueOf(row.values.get("description")));
+}
+
+private static AddedRows.Row comment(int oid, int systemTable, String text) {
         return new AddedRows.Row()
                 .with("objoid", oid)
                 .with("classoid", systemTable)

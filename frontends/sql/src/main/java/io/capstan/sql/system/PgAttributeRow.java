@@ -80,7 +80,9 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
                 : Optional.empty();
     }
 
-    /// The default, or the expression of a generated column.
+    @Nullable String shownExpression(CatalogObjects objects) { String stored = expression(); return stored == null ? null : new ShownNames(objects).in(stored); }
+
+/// The default, or the expression of a generated column.
     @Nullable String expression() {
         return switch (definition.defaultValue()) {
             case ColumnDefault.Value value -> value.expression().sql();

@@ -184,10 +184,7 @@ final class StandardRelationViews {
                 .lookup("identity_minimum", VARCHAR, ofIdentity(Options::min, null))
                 .lookup("identity_cycle", VARCHAR, ofIdentity(Options::cycle, false))
                 .column("is_generated", VARCHAR, row -> row.isGenerated() ? "ALWAYS" : "NEVER")
-                .column(
-                        "generation_expression",
-                        VARCHAR,
-                        row -> row.isGenerated() ? row.expression() : null)
+                .lookup("generation_expression", VARCHAR, (objects, row) -> row.isGenerated() ? row.shownExpression(objects) : null)
                 .lookup(
                         "is_updatable",
                         VARCHAR,

@@ -61,6 +61,8 @@ public final class SystemCatalog {
         all.add(Dependencies.pgDepend());
         all.add(ViewRules.pgRewrite());
         all.addAll(ExtensionTables.all());
+all.addAll(SessionViews.all());
+all.addAll(StandardUsageViews.all());
         all.addAll(SummaryViews.all());
         all.addAll(TimeZoneViews.all());
         all.addAll(StandardRelationViews.all());
@@ -89,7 +91,8 @@ public final class SystemCatalog {
 
         // Others
         all.add(new AddedRows("pg_attribute", HiddenColumns::all));
-        all.add(new AddedRows("pg_description", ExtensionTables::initialComments));
+        all.addAll(StandardUsageViews.notNullConstraints());
+all.add(new AddedRows("pg_description", ExtensionTables::initialComments));
         return List.copyOf(all);
     }
 }

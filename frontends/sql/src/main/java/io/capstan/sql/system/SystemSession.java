@@ -15,6 +15,7 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.BitSet;
 import java.util.List;
@@ -38,7 +39,14 @@ public interface SystemSession extends TypeContext {
             boolean scrollable,
             long createdUnixMicros) {}
 
-    /// The catalog as the running statement sees it.
+    /// A row of `pg_prepared_statements`.
+record Prepared(String name, String text, long createdUnixMicros, List<SqlType> parameterTypes, boolean fromSql) {}
+
+default List<Prepared> preparedStatements() { return List.of(); }
+
+
+
+/// The catalog as the running statement sees it.
     SqlCatalog catalog();
 
     /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.

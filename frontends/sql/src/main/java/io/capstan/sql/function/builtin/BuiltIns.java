@@ -7,6 +7,7 @@ import io.capstan.sql.function.aggregate.WindowFunctions;
 import io.capstan.sql.function.array.ArrayEditing;
 import io.capstan.sql.function.array.ArrayFunctions;
 import io.capstan.sql.function.array.GenerateSeries;
+import io.capstan.sql.function.crypto.CryptoFunctions;
 import io.capstan.sql.function.datetime.DateTimeFunctions;
 import io.capstan.sql.function.datetime.DateTimeOperators;
 import io.capstan.sql.function.datetime.ZonedTimeFunctions;
@@ -55,6 +56,7 @@ public final class BuiltIns {
         RangeFunctions.register(registry);
         MoneyFunctions.register(registry);
         ShapeFunctions.register(registry);
+CryptoFunctions.register(registry);
         PatternFunctions.register(registry);
         DateTimeOperators.register(registry);
         DateTimeFunctions.register(registry);
