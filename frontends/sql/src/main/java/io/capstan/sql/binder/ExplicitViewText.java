@@ -18,6 +18,8 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Writes the query of a view so that a new view made from it has the same meaning.
@@ -60,34 +62,81 @@ public final class ExplicitViewText {
     /// query with syntax that [QueryPrinter] does not know.
     public static String printed(
             View view, String storedSql, Namespace reader, boolean pretty, int wrapColumn) {
-        var explicit = new ExplicitViewText(reader, new QueryText(storedSql));
         Namespace names = reader.forView(view);
+        var known =
+                new QueryPrinter.RelationNames(
+                        relation -> relation,
+                        relation ->
+                                reader.relation(null, relation.name())
+                                        .filter(found -> found.oid() == relation.oid())
+                                        .isPresent());
+        return print(view, storedSql, names, known, pretty, wrapColumn)
+                .filter(text -> fits(view, text, names))
+                .orElseGet(() -> " " + of(view, storedSql, reader));
+    }
+
+    /// The query with every name in full, so that no search path matters. Empty if it cannot be
+    /// printed. Check the result with [#fits].
+    ///
+    /// @param current gives relations and their columns the names that the result is to use
+    public static Optional<String> qualified(
+            View view, String storedSql, Namespace names, UnaryOperator<Relation> current) {
+        return print(
+                view,
+                storedSql,
+                names.forView(view),
+                new QueryPrinter.RelationNames(current, _ -> false),
+                false,
+                -1);
+    }
+
+    /// Whether the text is a query with the view's columns. `names` are those inside the view.
+    public static boolean fits(View view, String text, Namespace names) {
+        BindingState state = newState(names);
+        try {
+            Query query = Parser.parseQuery(text);
+            List<NamedValue> columns =
+                    state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query))
+                            .columns();
+            return columns.size() == view.columns().size()
+                    && IntStream.range(0, columns.size())
+                            .allMatch(i -> columns.get(i).type().is(view.columns().get(i).type()));
+        } catch (SqlException _) {
+            state.checkInterrupt();
+            return false;
+        }
+    }
+
+    private static Optional<String> print(
+            View view,
+            String storedSql,
+            Namespace names,
+            QueryPrinter.RelationNames reader,
+            boolean pretty,
+            int wrapColumn) {
+        var explicit = new ExplicitViewText(names, new QueryText(storedSql));
         BindingState state = newState(names);
         state.collect(explicit);
         Query query = explicit.text.parse();
-        List<String> columns = view.columns().stream().map(Column::name).toList();
         try {
             var _ = state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query));
-            String printed =
+            var printer =
                     new QueryPrinter(
-                                    explicit.meaning,
-                                    explicit.text.source(),
-                                    names,
-                                    reader,
-                                    pretty,
-                                    wrapColumn)
-                            .print(query, columns);
-            BindingState again = newState(names);
-            Query reread = Parser.parseQuery(printed);
-            BoundQuery bound =
-                    again.bindView(() -> new QueryBinder(again, Scope.root(names)).bind(reread));
-            if (explicit.text.keepsItsClausesIn(printed)
-                    && bound.columns().stream().map(NamedValue::name).toList().equals(columns))
-                return printed;
+                            explicit.meaning,
+                            explicit.text.source(),
+                            names,
+                            reader,
+                            pretty,
+                            wrapColumn);
+            return Optional.of(
+                            printer.print(
+                                    query, view.columns().stream().map(Column::name).toList()))
+                    .filter(printed ->
+                            explicit.text.keepsItsClausesIn(printed, explicit.meaning.names()));
         } catch (SqlException _) {
             state.checkInterrupt();
+            return Optional.empty();
         }
-        return " " + of(view, storedSql, reader);
     }
 
     /// The query with the schema of every relation and the table of every column.

@@ -37,7 +37,6 @@ record FunctionBinder(ExpressionBinder binder) {
     private static final List<String> FUNCTION_SCHEMAS =
             List.of("pg_catalog", "information_schema");
 
-
     Expression sessionValue(Expr.SessionValue value) {
         String name =
                 switch (value.kind()) {

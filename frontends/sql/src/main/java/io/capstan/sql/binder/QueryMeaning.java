@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What binding has found out about the parts of one query's syntax tree, for printing it.
@@ -36,9 +38,12 @@ final class QueryMeaning {
     final Map<FromItem, ScopeTable> tables = new LinkedHashMap<>();
     final Map<FromItem, List<String>> naturalColumns = new LinkedHashMap<>();
     final Map<Query.Body, List<NamedValue>> outputs = new LinkedHashMap<>();
+    final Set<String> joinColumns = new TreeSet<>();
     private final List<BoundItem> items = new ArrayList<>();
 
     void noteItem(FromItem item, BoundFrom bound) {
+        if (item instanceof FromItem.Join join)
+            joinColumns.addAll(naturalColumns.getOrDefault(join, join.using()));
         if (item instanceof FromItem.Join && item.alias() == null) return;
         ScopeTable table = bound.names().tables().getLast();
         tables.put(item, table);
@@ -111,6 +116,17 @@ final class QueryMeaning {
                         .findFirst()
                         .orElse(null);
         return new ColumnUse(item, index, column.name(), column.type());
+    }
+
+    /// The names of the query's columns, tables and schemas.
+    Set<String> names() {
+        Set<String> names = new TreeSet<>();
+        columns.values().forEach(uses -> uses.forEach(use -> names.add(use.name())));
+        outputs.values().forEach(values -> values.forEach(value -> names.add(value.name())));
+        for (ScopeTable table : tables.values())
+            if (table.relation() != null)
+                names.addAll(List.of(table.relation().schema(), table.relation().name()));
+        return names;
     }
 
     /// For syntax that the printer does not know. The caller falls back on the author's text.

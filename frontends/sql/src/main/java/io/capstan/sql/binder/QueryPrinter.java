@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
@@ -16,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// Prints a bound query as `pg_get_viewdef` does: every column with its table, every table under a
 /// name that no enclosing query uses, and `*` and NATURAL written out.
 final class QueryPrinter {
+    /// How the reader of the result knows the relations.
+    ///
+    /// @param current a relation with the names that it and its columns have for the reader
+    /// @param isVisible whether the reader finds it without its schema
+    record RelationNames(UnaryOperator<Relation> current, Predicate<Relation> isVisible) {}
+
     private record Target(PrintedExpression value, @Nullable String ownName) {}
 
     final QueryMeaning meaning;
@@ -30,18 +39,18 @@ final class QueryPrinter {
     final boolean pretty;
     final Namespace names;
     final String source;
-    private final Namespace reader;
+    private final RelationNames reader;
     private final ExpressionPrinter expressions;
     private final Map<FromItem, String> itemNames = new LinkedHashMap<>();
     private final List<String> takenNames = new ArrayList<>(List.of("old", "new"));
     private final List<String> commonTables = new ArrayList<>();
 
-    /// `names` has bound the query, and `reader` must understand the result.
+    /// `names` has bound the query.
     QueryPrinter(
             QueryMeaning meaning,
             String source,
             Namespace names,
-            Namespace reader,
+            RelationNames reader,
             boolean pretty,
             int wrapColumn) {
         this.meaning = meaning;
@@ -90,7 +99,15 @@ final class QueryPrinter {
             name(join.right());
             if (join.alias() == null) return;
         }
-        itemNames.put(item, claim(QueryMeaning.require(meaning.tables, item).name(), takenNames));
+        ScopeTable table = QueryMeaning.require(meaning.tables, item);
+        Relation relation = table.relation();
+        itemNames.put(
+                item,
+                claim(
+                        item.alias() == null && relation != null
+                                ? reader.current().apply(relation).name()
+                                : table.name(),
+                        takenNames));
     }
 
     private static String claim(String wanted, List<String> taken) {
@@ -102,10 +119,45 @@ final class QueryPrinter {
 
     private List<String> columnNames(FromItem item) {
         List<String> unique = new ArrayList<>();
-        QueryMeaning.require(meaning.tables, item)
-                .columns()
-                .forEach(column -> claim(column.name(), unique));
+        List<NamedValue> bound = QueryMeaning.require(meaning.tables, item).columns();
+        List<String> own = ownColumnNames(item);
+        int aliased = item.alias() == null ? 0 : item.alias().columns().size();
+        for (int i = 0; i < bound.size(); i++) {
+            String old = bound.get(i).name();
+            // USING finds its columns by name on both sides, so a rename must not change those.
+            boolean stays =
+                    i < aliased
+                            || meaning.joinColumns.contains(old)
+                            || meaning.joinColumns.contains(own.get(i));
+            claim(stays ? old : own.get(i), unique);
+        }
         return unique;
+    }
+
+    /// The names that the item's columns have without a list of aliases.
+    private List<String> ownColumnNames(FromItem item) {
+        ScopeTable table = QueryMeaning.require(meaning.tables, item);
+        if (table.relation() == null)
+            return table.columns().stream().map(NamedValue::name).toList();
+        List<Column> current = reader.current().apply(table.relation()).columns();
+        return table.columns().stream()
+                .map(bound ->
+                        current.stream()
+                                .filter(column -> column.number() == bound.columnNumber())
+                                .map(Column::name)
+                                .findFirst()
+                                .orElse(bound.name()))
+                .toList();
+    }
+
+    private boolean hasRenamedColumns(FromItem item) {
+        if (item instanceof FromItem.Join join)
+            return hasRenamedColumns(join.left()) || hasRenamedColumns(join.right());
+        return !columnNames(item)
+                .equals(
+                        QueryMeaning.require(meaning.tables, item).columns().stream()
+                                .map(NamedValue::name)
+                                .toList());
     }
 
     private String ownName(QueryMeaning.ColumnUse use) {
@@ -446,13 +498,18 @@ final class QueryPrinter {
             case FromItem.Join join -> join(join, siblings);
             case FromItem.Table table -> {
                 Relation relation = QueryMeaning.require(meaning.tables, item).relation();
-                String own = relation == null ? table.name().name() : relation.name();
+                String own =
+                        relation == null
+                                ? table.name().name()
+                                : reader.current().apply(relation).name();
                 out.write(
                         (table.name().only() ? "ONLY " : "")
                                 + (relation == null
                                         ? Identifiers.quote(own)
                                         : relationName(relation)));
-                if (table.alias() != null || !own.equals(itemNames.get(item))) alias(item);
+                if (table.alias() != null
+                        || !own.equals(itemNames.get(item))
+                        || !columnNames(item).equals(ownColumnNames(item))) alias(item);
                 if (table.sample() != null) sample(table.sample());
             }
             case FromItem.Subquery subquery -> {
@@ -485,12 +542,10 @@ final class QueryPrinter {
                     .write();
     }
 
-    private String relationName(Relation relation) {
+    private String relationName(Relation bound) {
+        Relation relation = reader.current().apply(bound);
         boolean visible =
-                !commonTables.contains(relation.name())
-                        && reader.relation(null, relation.name())
-                                .filter(found -> found.oid() == relation.oid())
-                                .isPresent();
+                !commonTables.contains(relation.name()) && reader.isVisible().test(relation);
         return (visible ? "" : Identifiers.quote(relation.schema()) + ".")
                 + Identifiers.quote(relation.name());
     }
@@ -514,10 +569,8 @@ final class QueryPrinter {
         boolean listed =
                 item instanceof FromItem.Function
                         || (item.alias() != null && !item.alias().columns().isEmpty())
-                        || !columns.equals(
-                                QueryMeaning.require(meaning.tables, item).columns().stream()
-                                        .map(NamedValue::name)
-                                        .toList());
+                        || !columns.equals(ownColumnNames(item))
+                        || (item instanceof FromItem.Join && hasRenamedColumns(item));
         if (listed) out.write(nameList(columns));
     }
 

@@ -47,6 +47,7 @@ record MaterializedViews(SchemaEdit edit) {
                                                 TypeMentions.qualified(edit, create.queryText()),
                                                 dependencies,
                                                 written.withData()))));
+        NameUpdates.qualify(edit, table.oid());
         return rows;
     }
 

@@ -29,6 +29,7 @@ record ObjectChanges(SchemaEdit edit) {
                 if (schemaOid != object.schemaOid())
                     replace(object, object.renamed(schemaOid, object.name()));
             }
+            case ObjectDdl.MoveRelation move -> new Renames(edit).move(move);
             case ObjectDdl.CreateExtension create -> new Extensions(edit).create(create);
             case ObjectDdl.CommentOnObject comment
                     when new Extensions(edit).hasNoEntry(comment.name()) -> {}
@@ -66,9 +67,11 @@ record ObjectChanges(SchemaEdit edit) {
     private void replace(SchemaObject old, SchemaObject renamed) {
         if (new ObjectLookup(edit).withNameOf(renamed).isPresent())
             throw duplicate(renamed, old.schemaOid() != renamed.schemaOid());
+NameUpdates.around(edit, () -> {
         edit.put(renamed);
         for (ExtensionType member : edit.catalog().objects(ExtensionType.class))
             if (member.extensionOid() == old.oid()) edit.put(member.inSchema(renamed.schemaOid()));
+});
     }
 
     private SqlException duplicate(SchemaObject object, boolean moved) {

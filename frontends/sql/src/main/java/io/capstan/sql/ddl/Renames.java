@@ -10,37 +10,99 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.QualifiedName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Renames schemas, relations, indexes, columns and constraints. A view is stored as text, so what
-/// it names cannot be renamed.
+/// Renames schemas, relations, indexes, columns and constraints, and moves relations to other
+/// schemas.
 record Renames(SchemaEdit edit) {
     void rename(Ddl.Rename rename) {
+        changeNames(() -> renameObject(rename));
+    }
+
+    void move(ObjectDdl.MoveRelation move) {
+        changeNames(() -> moveRelation(move));
+    }
+
+    private void changeNames(Runnable change) {
+        NameUpdates.around(
+                edit,
+                () -> {
+                    change.run();
+                    edit.catalog().tables().forEach(this::updateSequenceNames);
+                });
+    }
+
+    private void moveRelation(ObjectDdl.MoveRelation move) {
+        if (edit.context().names().findIndex(move.name()).isPresent())
+            throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "cannot change schema of index \"%s\"",
+                            move.name().name())
+                    .withHint("Change the schema of the table instead.");
+        RelationDefinition relation = edit.relation(move.name(), move.ifExists()).orElse(null);
+        if (relation == null) return;
+        if (move.kind() != Ddl.ObjectKind.TABLE)
+            SchemaEdit.requireKind(relation, move.name(), move.kind());
+        if (relation instanceof SequenceDefinition sequence && sequence.owner() != null)
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot move an owned sequence into another schema")
+                    .withDetail(
+                            SqlErrors.format(
+                                    "Sequence \"%s\" is linked to table \"%s\".",
+                                    sequence.name(),
+                                    edit.table(sequence.owner().tableOid()).name()));
+        if (SchemaDefinition.isTemporary(relation.oid())
+                || SchemaDefinition.namesTemporary(move.schema()))
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot move objects into or out of temporary schemas");
+        int schemaOid =
+                edit.schemaFor(
+                        new QualifiedName(
+                                null, move.schema(), relation.name(), SqlException.NO_POSITION));
+        if (schemaOid == relation.schemaOid()) return;
+        List<RelationDefinition> moved =
+                new ArrayList<>(edit.catalog().sequencesOf(relation.oid()));
+        moved.addFirst(relation);
+        List<String> names = new ArrayList<>(moved.stream().map(RelationDefinition::name).toList());
+        if (relation instanceof TableDefinition table)
+            table.indexes().forEach(index -> names.add(index.name()));
+        for (String name : names)
+            if (edit.isNameTaken(schemaOid, name))
+                throw SqlErrors.of(
+                        SqlState.DUPLICATE_TABLE,
+                        "relation \"%s\" already exists in schema \"%s\"",
+                        name,
+                        move.schema());
+        moved.forEach(each -> edit.put(each.renamed(schemaOid, each.name())));
+    }
+
+    private void renameObject(Ddl.Rename rename) {
         switch (rename.kind()) {
             case DATABASE -> new Databases(edit).rename(rename.name().name(), rename.newName());
             case SCHEMA -> renameSchema(rename.name().name(), rename.newName());
             case TABLE, INDEX, VIEW, MATERIALIZED_VIEW, SEQUENCE -> renameRelation(rename);
         }
-        edit.catalog().tables().forEach(this::updateSequenceNames);
     }
 
     private void renameSchema(String name, String newName) {
         var schemas = new Schemas(edit);
         int oid = schemas.find(name, false).orElseThrow().oid();
         schemas.claimName(newName, false);
-        for (RelationDefinition relation : edit.catalog().relations()) {
-            if (relation.schemaOid() == oid)
-                refuseIfAny(new Views(edit).reading(relation.oid()), "schema");
-        }
+
         edit.put(new SchemaDefinition(oid, newName));
     }
 
@@ -57,7 +119,7 @@ record Renames(SchemaEdit edit) {
         if (relation == null) return;
         if (!anyKind) SchemaEdit.requireKind(relation, rename.name(), rename.kind());
         edit.claimName(relation.schemaOid(), rename.newName(), false);
-        refuseIfAny(new Views(edit).reading(relation.oid()), relation.kindName());
+
         edit.put(relation.renamed(relation.schemaOid(), rename.newName()));
     }
 
@@ -94,7 +156,7 @@ record Renames(SchemaEdit edit) {
         if (table.column(rename.newName()).isPresent())
             throw TableAlteration.duplicateColumn(table, rename.newName());
         TableDefinition renamed = table.with(column.withName(rename.newName()));
-        refuseIfAny(new Views(edit).changedBy(renamed), "column");
+
         UnaryOperator<StoredExpression> rewrite =
                 old ->
                         new StoredExpression(
@@ -117,7 +179,8 @@ record Renames(SchemaEdit edit) {
                                         new ColumnDefault.Generated(
                                                 rewrite.apply(generated.expression()))));
         }
-        edit.put(renamed);
+        TableDefinition result = renamed;
+        NameUpdates.around(edit, () -> edit.put(result));
     }
 
     private void updateSequenceNames(TableDefinition table) {
@@ -127,16 +190,5 @@ record Renames(SchemaEdit edit) {
             if (!current.equals(value))
                 edit.put(edit.table(table.oid()).with(column.withDefault(current)));
         }
-    }
-
-    static void refuseIfAny(List<ViewDefinition> views, String kind) {
-        if (views.isEmpty()) return;
-        throw SqlException.unsupported(
-                        "renaming a "
-                                + kind
-                                + " that view \""
-                                + views.getFirst().name()
-                                + "\" uses")
-                .withHint("Drop the view, rename, and create the view again in one transaction.");
     }
 }

@@ -120,7 +120,8 @@ final class SchemaEdit {
     }
 
     /// For a change that only follows from that of another table, and so needs no right.
-    void putUnchecked(CatalogEntry entry) {
+    void putUnchecked(CatalogEntry changed) {
+        CatalogEntry entry = MaterializedViews.entryFor(changed, catalog());
         var _ = TemporaryEdits.admit(this, entry);
         context.transaction().editCatalog(catalog().with(entry));
     }

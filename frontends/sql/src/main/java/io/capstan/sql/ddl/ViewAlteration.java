@@ -96,8 +96,7 @@ record ViewAlteration(SchemaEdit edit, int viewOid) {
                     "column \"%s\" of relation \"%s\" already exists",
                     rename.newName(),
                     view.name());
-        Renames.refuseIfAny(new Views(edit).reading(viewOid), "column");
-        edit.put(view.with(column.withName(rename.newName())));
+        NameUpdates.around(edit, () -> edit.put(view.with(column.withName(rename.newName()))));
     }
 
     private static TableColumn column(ViewDefinition view, String name) {

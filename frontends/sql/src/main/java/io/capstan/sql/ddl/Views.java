@@ -1,13 +1,11 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.plan.Estimates;
-import io.capstan.sql.plan.OutputColumn;
-import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
@@ -68,6 +66,7 @@ record Views(SchemaEdit edit) {
             for (TableColumn column : replaced.columns()) view = view.with(column);
         } else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
+        NameUpdates.qualify(edit, view.oid());
         new ViewOptionChanges(edit, view).replace(create.options());
     }
 
@@ -173,41 +172,11 @@ record Views(SchemaEdit edit) {
     /// primary key.
     List<ViewDefinition> brokenBy(TableDefinition changed) {
         CatalogNamespace after = edit.context().names().with(edit.catalog().with(changed));
-        return reading(changed.oid()).stream()
-                .filter(view -> meaning(view, after).isEmpty())
-                .toList();
+        return reading(changed.oid()).stream().filter(view -> !isValid(view, after)).toList();
     }
 
-    /// The views whose query would fail, or have other columns or another plan, with this table.
-    List<ViewDefinition> changedBy(TableDefinition changed) {
-        CatalogNamespace before = edit.context().names();
-        CatalogNamespace after = before.with(edit.catalog().with(changed));
-        return reading(changed.oid()).stream()
-                .filter(view ->
-                        !knownColumns(view, edit.table(changed.oid()))
-                                .equals(knownColumns(view, changed)))
-                .filter(view -> !meaning(view, before).equals(meaning(view, after)))
-                .toList();
-    }
-
-    private List<TableColumn> knownColumns(ViewDefinition view, TableDefinition table) {
-        int last = view.lastKnownColumn(table.oid());
-        return table.columns().stream().filter(column -> column.number() <= last).toList();
-    }
-
-    private record Meaning(List<OutputColumn> columns, List<String> plan) {}
-
-    private static Optional<Meaning> meaning(ViewDefinition definition, CatalogNamespace names) {
-        var view = (View) names.relation(definition);
-        try {
-            QueryPlan plan = StatementBinder.forDefinitions(names.forView(view)).viewQuery(view);
-            return Optional.of(
-                    new Meaning(
-                            plan.columns(),
-                            new PlanPrinter(new Estimates(), false, null)
-                                    .print(plan.subplan().root())));
-        } catch (SqlException _) {
-            return Optional.empty();
-        }
+    static boolean isValid(ViewDefinition definition, CatalogNamespace names) {
+        View view = names.view(definition);
+        return ExplicitViewText.fits(view, definition.sql(), names.forView(view));
     }
 }

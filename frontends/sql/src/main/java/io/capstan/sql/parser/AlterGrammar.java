@@ -4,6 +4,7 @@ import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Ddl.ObjectKind;
+import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.SequenceOption;
@@ -27,6 +28,11 @@ final class AlterGrammar {
                 kind == ObjectKind.TABLE ? NameGrammar.table(in) : ObjectGrammar.name(in, kind);
         if (in.accept("rename", "to")) {
             return new Ddl.Rename(kind, name, ifExists, NameGrammar.name(in));
+        }
+        if (ObjectGrammar.isRelation(kind)
+                && kind != ObjectKind.INDEX
+                && in.accept("set", "schema")) {
+            return new ObjectDdl.MoveRelation(kind, name, ifExists, NameGrammar.name(in));
         }
         if (!ifExists && ShardGrammar.atSplit(in, kind)) {
             return ShardGrammar.split(in, kind, name);
@@ -115,10 +121,7 @@ final class AlterGrammar {
             case "add" -> add(in, table);
             case "drop" -> drop(in);
             case "alter" -> alterColumn(in);
-            default -> {
-                in.refuseAny("ALTER TABLE ... SET", "schema");
-                yield new AlterAction.SetOptions(OptionGrammar.assignments(in));
-            }
+            default -> new AlterAction.SetOptions(OptionGrammar.assignments(in));
         };
     }
 

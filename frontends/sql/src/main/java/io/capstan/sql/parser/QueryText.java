@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -62,13 +63,17 @@ public final class QueryText {
     }
 
     /// Whether another spelling of the query has all keywords that say something. A clause that its
-    /// printer has overlooked would show here.
-    public boolean keepsItsClausesIn(String printed) {
+    /// printer has overlooked would show here. Keywords that are used as `names` may have been
+    /// renamed.
+    public boolean keepsItsClausesIn(String printed, Set<String> names) {
         List<String> words = tokensOf(printed).stream().map(Token::value).toList();
         return tokens.stream()
                 .filter(token -> token.keyword() != null)
                 .map(Token::value)
-                .allMatch(word -> words.contains(word) || SPELLING_ONLY.contains(word));
+                .allMatch(word ->
+                        words.contains(word)
+                                || names.contains(word)
+                                || SPELLING_ONLY.contains(word));
     }
 
     public String edited() {

@@ -2,6 +2,7 @@ package io.capstan.sql.parser;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SchemaObjectKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,12 @@ public final class StoredNames {
         TYPE,
         FUNCTION,
         COLLATION,
-        TEXT_SEARCH_CONFIGURATION
+        TEXT_SEARCH_CONFIGURATION;
+
+        public boolean fits(SchemaObjectKind kind) {
+            return this != RELATION
+                    && kind.systemTableOid() == SchemaObjectKind.valueOf(name()).systemTableOid();
+        }
     }
 
     private final String text;

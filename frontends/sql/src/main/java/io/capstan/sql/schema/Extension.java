@@ -12,7 +12,11 @@ public enum Extension {
             "1.10",
             "track planning and execution statistics of all SQL statements executed",
             "pg_stat_statements pg_stat_statements_reset"),
-    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", "crypt digest gen_random_bytes gen_salt hmac"),
+    PGCRYPTO(
+            "pgcrypto",
+            "1.3",
+            "cryptographic functions",
+            "crypt digest gen_random_bytes gen_salt hmac"),
     PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", ""),
     UUID_OSSP(
             "uuid-ossp",
@@ -37,11 +41,12 @@ public enum Extension {
     }
 
     /// Whether a call may name this built-in function in the schema of an extension.
-public static boolean anyOffers(String function) {
- return function.equals("gen_random_uuid") || Stream.of(values()).anyMatch(extension -> extension.offers(function));
-}
+    public static boolean anyOffers(String function) {
+        return function.equals("gen_random_uuid")
+                || Stream.of(values()).anyMatch(extension -> extension.offers(function));
+    }
 
-public String sqlName() {
+    public String sqlName() {
         return sqlName;
     }
 

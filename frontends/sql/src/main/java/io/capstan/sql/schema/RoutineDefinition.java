@@ -65,6 +65,27 @@ public record RoutineDefinition(
                 List.of());
     }
 
+    @Override
+    public RoutineDefinition mapSql(UnaryOperator<String> change) {
+        List<Parameter> changed =
+                parameters.stream()
+                        .map(old ->
+                                old.defaultSql() == null
+                                        ? old
+                                        : new Parameter(
+                                                old.name(),
+                                                old.mode(),
+                                                old.type(),
+                                                change.apply(old.defaultSql())))
+                        .toList();
+        Body code =
+                body.language() == Language.STANDARD
+                        ? new Body(body.language(), change.apply(body.text()))
+                        : body;
+        return new RoutineDefinition(
+                oid, schemaOid, name, kind, changed, result, returnsSet, code, options, uses);
+    }
+
     public boolean isProcedure() {
         return kind == SchemaObjectKind.PROCEDURE;
     }

@@ -41,7 +41,7 @@ final class EngineSession implements SqlSession {
         this.runner = new StatementRunner(context);
         this.offers = new LoopOffers(context);
         context.useRoutines(new SessionRoutines(this));
-context.showPreparedStatements(new NamedStatements(this)::all);
+        context.showPreparedStatements(new NamedStatements(this)::all);
     }
 
     SessionContext context() {

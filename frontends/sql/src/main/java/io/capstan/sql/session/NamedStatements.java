@@ -54,19 +54,23 @@ record NamedStatements(EngineSession session) {
                         .toList();
         PlannedStatement prepared = PlannedStatement.of(session, prepare.statement(), types);
         var _ = prepared.columns(); // fixes the result type
-prepared.markAsFromSql();
+        prepared.markAsFromSql();
         statements.put(
                 prepare.name(),
                 session.context().accounting().prepared(prepare.statement(), prepared));
     }
 
     List<SystemSession.Prepared> all() {
- List<SystemSession.Prepared> all = new ArrayList<>();
- session.preparedStatements().forEach((name, statement) -> { if (!name.isEmpty() && statement instanceof PlannedStatement planned) all.add(planned.describe(name)); });
- return all;
-}
+        List<SystemSession.Prepared> all = new ArrayList<>();
+        session.preparedStatements()
+                .forEach((name, statement) -> {
+                    if (!name.isEmpty() && statement instanceof PlannedStatement planned)
+                        all.add(planned.describe(name));
+                });
+        return all;
+    }
 
-/// Removes one statement, or all if `name` is null.
+    /// Removes one statement, or all if `name` is null.
     void deallocate(@Nullable String name) {
         if (name == null) session.preparedStatements().clear();
         else if (session.preparedStatements().remove(name) == null) throw undefined(name);

@@ -35,13 +35,13 @@ final class PlannedStatement implements PreparedStatement {
     private final SessionContext context;
     private final Statement statement;
     private final String query;
-private final long createdMicros;
+    private final long createdMicros;
     private @Nullable List<SqlType> parameterTypes;
     private @Nullable CatalogNamespace plannedFor;
     private @Nullable Plan plan;
     private boolean columnsFixed;
     private boolean isShort;
-private boolean fromSql;
+    private boolean fromSql;
     private @Nullable MeasuredStatement measured;
 
     private PlannedStatement(
@@ -50,7 +50,7 @@ private boolean fromSql;
         this.context = session.context();
         this.statement = statement;
         this.query = context.activity().query();
-this.createdMicros = context.deadline().startMicros();
+        this.createdMicros = context.deadline().startMicros();
         this.parameterTypes = declaredTypes;
     }
 
@@ -104,11 +104,15 @@ this.createdMicros = context.deadline().startMicros();
                 && context.state().cursors().find(fetch.cursor()).description().binary();
     }
 
-    SystemSession.Prepared describe(String name) { return new SystemSession.Prepared(name, query, createdMicros, parameterTypes(), fromSql); }
+    SystemSession.Prepared describe(String name) {
+        return new SystemSession.Prepared(name, query, createdMicros, parameterTypes(), fromSql);
+    }
 
-void markAsFromSql() { fromSql = true; }
+    void markAsFromSql() {
+        fromSql = true;
+    }
 
-Statement syntax() {
+    Statement syntax() {
         return statement;
     }
 

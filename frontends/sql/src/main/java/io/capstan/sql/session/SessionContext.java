@@ -93,7 +93,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private @Nullable StatementWrites writes;
     private @Nullable SqlCatalog shownCatalog;
     private @Nullable SqlCatalog todaysCatalog;
-private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
+    private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
     private @Nullable Map<Integer, StatisticsSummary> shownStatistics;
     private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
@@ -344,11 +344,15 @@ private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
         return names();
     }
 
-    void showPreparedStatements(Supplier<List<SystemSession.Prepared>> source) { preparedStatements = source; }
+    void showPreparedStatements(Supplier<List<SystemSession.Prepared>> source) {
+        preparedStatements = source;
+    }
 
-List<SystemSession.Prepared> preparedStatements() { return preparedStatements.get(); }
+    List<SystemSession.Prepared> preparedStatements() {
+        return preparedStatements.get();
+    }
 
-/// The catalog for system tables and their functions, which ask for it once per row.
+    /// The catalog for system tables and their functions, which ask for it once per row.
     SqlCatalog shownCatalog() {
         CatalogNamespace current = namesForFunction();
         if (shownCatalog == null)

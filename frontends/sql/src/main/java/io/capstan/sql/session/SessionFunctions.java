@@ -37,7 +37,8 @@ final class SessionFunctions {
                 SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registerSleeps(registry.volatileResult());
-registry.volatileResult().scalar("current_query() text", call -> context(call).activity().query());
+                registry.volatileResult()
+                        .scalar("current_query() text", call -> context(call).activity().query());
             });
 
     private SessionFunctions() {}
@@ -128,12 +129,27 @@ registry.volatileResult().scalar("current_query() text", call -> context(call).a
     }
 
     private static void registerSleeps(FunctionRegistry registry) {
- registry.scalar("pg_sleep(float8) void", call -> sleep(call, call.float8(0)));
- registry.scalar("pg_sleep_for(interval) void", call -> sleep(call, call.interval(0).wholeDays() * 86_400d + call.interval(0).microsBeyondDays() / 1e6));
- registry.scalar("pg_sleep_until(timestamptz) void", call -> sleep(call, ((double) call.int8(0) - DateTimes.fromUnixMicros(call.context().clockUnixMicros())) / 1e6));
-}
+        registry.scalar("pg_sleep(float8) void", call -> sleep(call, call.float8(0)));
+        registry.scalar(
+                "pg_sleep_for(interval) void",
+                call ->
+                        sleep(
+                                call,
+                                call.interval(0).wholeDays() * 86_400d
+                                        + call.interval(0).microsBeyondDays() / 1e6));
+        registry.scalar(
+                "pg_sleep_until(timestamptz) void",
+                call ->
+                        sleep(
+                                call,
+                                ((double) call.int8(0)
+                                                - DateTimes.fromUnixMicros(
+                                                        call.context().clockUnixMicros()))
+                                        / 1e6));
+    }
 
-private static String sleep(Arguments call, double seconds) { long millis = (long) Math.ceil(seconds * 1000);
+    private static String sleep(Arguments call, double seconds) {
+        long millis = (long) Math.ceil(seconds * 1000);
         context(call).activity().sleeping(() -> context(call).deadline().sleep(millis));
         return "";
     }

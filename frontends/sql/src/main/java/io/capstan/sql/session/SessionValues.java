@@ -148,9 +148,12 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
         return UpdatableView.writableColumns(context.names().relation(view), context.names());
     }
 
-    @Override public List<Prepared> preparedStatements() { return context.preparedStatements(); }
+    @Override
+    public List<Prepared> preparedStatements() {
+        return context.preparedStatements();
+    }
 
-@Override
+    @Override
     public List<ObjectUse> objectUses() {
         return ObjectUses.withRelations(context.namesForFunction());
     }

@@ -30,6 +30,15 @@ public sealed interface ObjectDdl extends Ddl.Open {
         }
     }
 
+    /// The same for a table, view or sequence.
+    record MoveRelation(Ddl.ObjectKind kind, QualifiedName name, boolean ifExists, String schema)
+            implements ObjectDdl {
+        @Override
+        public String command() {
+            return "ALTER " + kind;
+        }
+    }
+
     /// COMMENT ON; a null text removes the comment.
     record CommentOnObject(ObjectName name, @Nullable String text) implements ObjectDdl {
         @Override

@@ -125,7 +125,8 @@ final class Dependencies {
             add(address, index.definition().constraintOid(), 0, INTERNAL);
         else
             for (TableColumn column : index.table().definition().columns())
-                if (index.definition().uses(column.number()) || index.traits().columns().contains(column.number()))
+                if (index.definition().uses(column.number())
+                        || index.traits().columns().contains(column.number()))
                     add(address, index.table().oid(), column.number(), AUTOMATIC);
         if (index.traits().parentOid() == 0) return;
         add(address, index.traits().parentOid(), 0, 'P');
@@ -138,8 +139,9 @@ final class Dependencies {
         if (constraint.columns().isEmpty()) add(address, table, 0, AUTOMATIC);
         constraint.columns().forEach(column -> add(address, table, column, AUTOMATIC));
         add(address, PartitionTables.parentOf(objects, constraint), 0, 'P');
-        if (constraint.condition() != null) constraint.columns().forEach(column -> add(address, table, column, NORMAL));
-constraint
+        if (constraint.condition() != null)
+            constraint.columns().forEach(column -> add(address, table, column, NORMAL));
+        constraint
                 .foreignKey()
                 .ifPresent(key -> {
                     key.parentColumns()

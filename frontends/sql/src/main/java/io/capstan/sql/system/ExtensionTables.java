@@ -10,6 +10,8 @@ import io.capstan.sql.schema.Extension;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.SchemaDefinition;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The tables of `pg_catalog` about extensions.
@@ -46,10 +48,13 @@ final class ExtensionTables {
     }
 
     static Optional<String> initialComment(CatalogObjects objects, long oid) {
- return initialComments(objects).filter(row -> Objects.equals(row.values.get("objoid"), (int) oid)).findFirst().map(row -> String.valueOf(row.values.get("description")));
-}
+        return initialComments(objects)
+                .filter(row -> Objects.equals(row.values.get("objoid"), (int) oid))
+                .findFirst()
+                .map(row -> String.valueOf(row.values.get("description")));
+    }
 
-private static AddedRows.Row comment(int oid, int systemTable, String text) {
+    private static AddedRows.Row comment(int oid, int systemTable, String text) {
         return new AddedRows.Row()
                 .with("objoid", oid)
                 .with("classoid", systemTable)

@@ -22,47 +22,90 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions by which tools ask about indexes, sequences and dependent objects.
 final class InspectionFunctions {
-    private static final Pattern SIZE = Pattern.compile("\\s*([-+]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d{1,3})?)\\s*(.*?)\\s*");
+    private static final Pattern SIZE =
+            Pattern.compile(
+                    "\\s*([-+]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d{1,3})?)\\s*(.*?)\\s*");
     private static final List<String> SIZE_UNITS = List.of("bytes", "kb", "mb", "gb", "tb", "pb");
 
     private InspectionFunctions() {}
 
     static void register(FunctionRegistry registry) {
-        registry.scalar("pg_describe_object(oid, oid, int4) text", a -> describe(CatalogObjects.of(a.context()), a.int8(0), a.int8(1), a.int4(2)).orElse(null));
-        registry.scalar("pg_index_column_has_property(regclass, int4, text) bool", a -> index(a).map(index -> ofColumn(index, a.int4(1), a.text(2))).orElse(null));
-        registry.scalar("pg_index_has_property(regclass, text) bool", a -> index(a).map(_ -> ofIndex(a.text(1))).orElse(null));
-        registry.scalar("pg_get_replica_identity_index(regclass) regclass", InspectionFunctions::replicaIdentity);
+        registry.scalar(
+                "pg_describe_object(oid, oid, int4) text",
+                a ->
+                        describe(CatalogObjects.of(a.context()), a.int8(0), a.int8(1), a.int4(2))
+                                .orElse(null));
+        registry.scalar(
+                "pg_index_column_has_property(regclass, int4, text) bool",
+                a -> index(a).map(index -> ofColumn(index, a.int4(1), a.text(2))).orElse(null));
+        registry.scalar(
+                "pg_index_has_property(regclass, text) bool",
+                a -> index(a).map(_ -> ofIndex(a.text(1))).orElse(null));
+        registry.scalar(
+                "pg_get_replica_identity_index(regclass) regclass",
+                InspectionFunctions::replicaIdentity);
         registry.scalar("pg_size_bytes(text) int8", a -> sizeBytes(a.text(0)));
         registry.scalar("pg_client_encoding() name", _ -> "UTF8");
-        registry.scalar("pg_encoding_max_length(int4) int4", a -> a.int4(0) == ServerTables.UTF8 ? 4L : null);
+        registry.scalar(
+                "pg_encoding_max_length(int4) int4",
+                a -> a.int4(0) == ServerTables.UTF8 ? 4L : null);
         registry.scalar("pg_jit_available() bool", _ -> false);
     }
 
-    private static Optional<String> describe(CatalogObjects objects, long systemTable, long oid, int column) {
+    private static Optional<String> describe(
+            CatalogObjects objects, long systemTable, long oid, int column) {
         var names = new ObjectDescriptions(objects.catalog(), objects.session().searchPath());
-        if (systemTable == ViewRules.PG_REWRITE) return ViewRules.viewOf(objects, oid).map(view -> "rule _RETURN on " + names.of(view.oid(), 0));
+        if (systemTable == ViewRules.PG_REWRITE)
+            return ViewRules.viewOf(objects, oid)
+                    .map(view -> "rule _RETURN on " + names.of(view.oid(), 0));
         if (systemTable == Dependencies.PG_ATTRDEF)
-            return PgAttributeRow.all(objects).filter(row -> RelationTables.defaultOid(row.relation().oid(), row.number()) == oid).findFirst()
-                .map(row -> "default value for " + names.of(row.relation().oid(), row.number()));
-        if (objects.catalog().entry((int) oid).isPresent()) return Optional.of(names.of((int) oid, column));
+            return PgAttributeRow.all(objects)
+                    .filter(row ->
+                            RelationTables.defaultOid(row.relation().oid(), row.number()) == oid)
+                    .findFirst()
+                    .map(row ->
+                            "default value for " + names.of(row.relation().oid(), row.number()));
+        if (objects.catalog().entry((int) oid).isPresent())
+            return Optional.of(names.of((int) oid, column));
         if (systemTable == Oids.PG_CLASS)
-            return objects.relation(oid).map(found -> found.kind().name().toLowerCase(Locale.ROOT) + " " + objects.shortName(found));
+            return objects.relation(oid)
+                    .map(found ->
+                            found.kind().name().toLowerCase(Locale.ROOT)
+                                    + " "
+                                    + objects.shortName(found));
         if (systemTable == Oids.PG_CONSTRAINT)
-            return objects.constraint(oid).map(found -> "constraint " + found.name() + " on " + names.of(found.table().oid(), 0));
-        if (systemTable == Oids.PG_NAMESPACE) return objects.schema(oid).map(schema -> "schema " + schema.name());
-        if (systemTable == SchemaObjectKind.TYPE.systemTableOid()) return SqlType.byOid(oid).map(type -> "type " + type.displayName());
-        return systemTable == SchemaObjectKind.FUNCTION.systemTableOid() ? FunctionInfo.find(objects, oid).map(function -> "function " + function.nameWithTypes()) : Optional.empty();
+            return objects.constraint(oid)
+                    .map(found ->
+                            "constraint "
+                                    + found.name()
+                                    + " on "
+                                    + names.of(found.table().oid(), 0));
+        if (systemTable == Oids.PG_NAMESPACE)
+            return objects.schema(oid).map(schema -> "schema " + schema.name());
+        if (systemTable == SchemaObjectKind.TYPE.systemTableOid())
+            return SqlType.byOid(oid).map(type -> "type " + type.displayName());
+        return systemTable == SchemaObjectKind.FUNCTION.systemTableOid()
+                ? FunctionInfo.find(objects, oid)
+                        .map(function -> "function " + function.nameWithTypes())
+                : Optional.empty();
     }
 
     private static Optional<RelationInfo.Index> index(Arguments a) {
-        return CatalogObjects.of(a.context()).relation(a.int8(0)).filter(RelationInfo.Index.class::isInstance).map(RelationInfo.Index.class::cast);
+        return CatalogObjects.of(a.context())
+                .relation(a.int8(0))
+                .filter(RelationInfo.Index.class::isInstance)
+                .map(RelationInfo.Index.class::cast);
     }
 
     private static @Nullable Boolean ofIndex(String property) {
-        return List.of("clusterable", "index_scan", "bitmap_scan", "backward_scan").contains(property.toLowerCase(Locale.ROOT)) ? true : null;
+        return List.of("clusterable", "index_scan", "bitmap_scan", "backward_scan")
+                        .contains(property.toLowerCase(Locale.ROOT))
+                ? true
+                : null;
     }
 
-    private static @Nullable Boolean ofColumn(RelationInfo.Index index, int number, String property) {
+    private static @Nullable Boolean ofColumn(
+            RelationInfo.Index index, int number, String property) {
         if (number < 1 || number > index.allParts().size()) return null;
         IndexDefinition.Part part = index.allParts().get(number - 1);
         boolean isKey = number <= index.definition().parts().size();
@@ -81,20 +124,40 @@ final class InspectionFunctions {
 
     private static @Nullable Long replicaIdentity(Arguments a) {
         CatalogObjects objects = CatalogObjects.of(a.context());
-        if (!(objects.relation(a.int8(0)).orElse(null) instanceof RelationInfo.Table table)) return null;
+        if (!(objects.relation(a.int8(0)).orElse(null) instanceof RelationInfo.Table table))
+            return null;
         boolean byKey = TableTuning.replicaIdentity(objects.catalog(), table.oid()) == 'd';
-        return table.indexes().filter(index -> byKey ? index.definition().isPrimary() : TableTuning.isReplicaIdentity(objects.catalog(), table.oid(), index.oid()))
-            .findFirst().map(index -> (long) index.oid()).orElse(null);
+        return table.indexes()
+                .filter(index ->
+                        byKey
+                                ? index.definition().isPrimary()
+                                : TableTuning.isReplicaIdentity(
+                                        objects.catalog(), table.oid(), index.oid()))
+                .findFirst()
+                .map(index -> (long) index.oid())
+                .orElse(null);
     }
 
     private static long sizeBytes(String text) {
         Matcher parts = SIZE.matcher(text);
-        SqlException invalid = SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, "invalid size: \"%s\"", text);
+        SqlException invalid =
+                SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, "invalid size: \"%s\"", text);
         if (!parts.matches()) throw invalid;
-        int unit = parts.group(2).isEmpty() ? 0 : SIZE_UNITS.indexOf(parts.group(2).toLowerCase(Locale.ROOT));
-        if (unit < 0) throw invalid.withDetail("Invalid size unit: \"" + parts.group(2) + "\".").withHint("Valid units are \"bytes\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".");
-        BigInteger bytes = new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(1L << (10 * unit))).setScale(0, RoundingMode.HALF_UP).toBigInteger();
-        if (bytes.bitLength() >= Long.SIZE) throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "bigint out of range");
+        int unit =
+                parts.group(2).isEmpty()
+                        ? 0
+                        : SIZE_UNITS.indexOf(parts.group(2).toLowerCase(Locale.ROOT));
+        if (unit < 0)
+            throw invalid.withDetail("Invalid size unit: \"" + parts.group(2) + "\".")
+                    .withHint(
+                            "Valid units are \"bytes\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".");
+        BigInteger bytes =
+                new BigDecimal(parts.group(1))
+                        .multiply(BigDecimal.valueOf(1L << (10 * unit)))
+                        .setScale(0, RoundingMode.HALF_UP)
+                        .toBigInteger();
+        if (bytes.bitLength() >= Long.SIZE)
+            throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "bigint out of range");
         return bytes.longValue();
     }
 }

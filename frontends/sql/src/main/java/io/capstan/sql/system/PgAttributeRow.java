@@ -80,9 +80,12 @@ record PgAttributeRow(RelationInfo relation, TableColumn definition) {
                 : Optional.empty();
     }
 
-    @Nullable String shownExpression(CatalogObjects objects) { String stored = expression(); return stored == null ? null : new ShownNames(objects).in(stored); }
+    @Nullable String shownExpression(CatalogObjects objects) {
+        String stored = expression();
+        return stored == null ? null : new ShownNames(objects).in(stored);
+    }
 
-/// The default, or the expression of a generated column.
+    /// The default, or the expression of a generated column.
     @Nullable String expression() {
         return switch (definition.defaultValue()) {
             case ColumnDefault.Value value -> value.expression().sql();

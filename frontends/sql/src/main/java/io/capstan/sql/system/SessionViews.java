@@ -1,12 +1,10 @@
 package io.capstan.sql.system;
 
-import static io.capstan.sql.system.SystemTable.inInformationSchema;
 import static io.capstan.sql.system.SystemTable.inPgCatalog;
 import static io.capstan.sql.type.SqlType.BOOL;
 import static io.capstan.sql.type.SqlType.FLOAT8;
 import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.INT8;
-import static io.capstan.sql.type.SqlType.INTERVAL;
 import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.OID;
 import static io.capstan.sql.type.SqlType.REGTYPE;
@@ -16,46 +14,91 @@ import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The views of `pg_catalog` about prepared statements and the use of databases.
 final class SessionViews {
     private SessionViews() {}
 
     static List<SystemTable<?>> all() {
-        return List.of(pgPreparedStatements(), pgStatDatabase(),
-            sequenceReads("pg_statio_all_sequences", 12_209), sequenceReads("pg_statio_user_sequences", 12_218));
+        return List.of(
+                pgPreparedStatements(),
+                pgStatDatabase(),
+                sequenceReads("pg_statio_all_sequences", 12_209),
+                sequenceReads("pg_statio_user_sequences", 12_218));
     }
 
     private static SystemTable<?> pgPreparedStatements() {
-        return inPgCatalog("pg_prepared_statements", 12_095, objects -> objects.session().preparedStatements().stream())
-            .column("name", TEXT, SystemSession.Prepared::name)
-            .column("statement", TEXT, SystemSession.Prepared::text)
-            .column("prepare_time", TIMESTAMPTZ, row -> DateTimes.fromUnixMicros(row.createdUnixMicros()))
-            .column("parameter_types", REGTYPE.array(), row -> row.parameterTypes().stream().map(SqlType::oid).toList())
-            .column("from_sql", BOOL, SystemSession.Prepared::fromSql)
-            .nulls(INT8, "generic_plans", "custom_plans")
-            .build();
+        return inPgCatalog(
+                        "pg_prepared_statements",
+                        12_095,
+                        objects -> objects.session().preparedStatements().stream())
+                .column("name", TEXT, SystemSession.Prepared::name)
+                .column("statement", TEXT, SystemSession.Prepared::text)
+                .column(
+                        "prepare_time",
+                        TIMESTAMPTZ,
+                        row -> DateTimes.fromUnixMicros(row.createdUnixMicros()))
+                .column(
+                        "parameter_types",
+                        REGTYPE.array(),
+                        row -> row.parameterTypes().stream().map(SqlType::oid).toList())
+                .column("from_sql", BOOL, SystemSession.Prepared::fromSql)
+                .nulls(INT8, "generic_plans", "custom_plans")
+                .build();
     }
 
     /// As in [StatisticsViews], what is not counted is NULL.
     private static SystemTable<?> pgStatDatabase() {
-        return inPgCatalog("pg_stat_database", 12_266, objects -> objects.session().databases().stream())
-            .column("datid", OID, ServerTables::databaseOid)
-            .column("datname", NAME, name -> name)
-            .lookup("numbackends", INT4, (objects, name) -> objects.session().clusterActivity().sessions().stream().filter(session -> session.database().equals(name)).count())
-            .nulls(INT8, "xact_commit", "xact_rollback", "blks_read", "blks_hit", "tup_returned", "tup_fetched", "tup_inserted", "tup_updated", "tup_deleted")
-            .nulls(INT8, "conflicts", "temp_files", "temp_bytes", "deadlocks", "checksum_failures")
-            .nulls(TIMESTAMPTZ, "checksum_last_failure")
-            .nulls(FLOAT8, "blk_read_time", "blk_write_time", "session_time", "active_time", "idle_in_transaction_time")
-            .nulls(INT8, "sessions", "sessions_abandoned", "sessions_fatal", "sessions_killed")
-            .nulls(TIMESTAMPTZ, "stats_reset")
-            .build();
+        return inPgCatalog(
+                        "pg_stat_database",
+                        12_266,
+                        objects -> objects.session().databases().stream())
+                .column("datid", OID, ServerTables::databaseOid)
+                .column("datname", NAME, name -> name)
+                .lookup(
+                        "numbackends",
+                        INT4,
+                        (objects, name) ->
+                                objects.session().clusterActivity().sessions().stream()
+                                        .filter(session -> session.database().equals(name))
+                                        .count())
+                .nulls(
+                        INT8,
+                        "xact_commit",
+                        "xact_rollback",
+                        "blks_read",
+                        "blks_hit",
+                        "tup_returned",
+                        "tup_fetched",
+                        "tup_inserted",
+                        "tup_updated",
+                        "tup_deleted")
+                .nulls(
+                        INT8,
+                        "conflicts",
+                        "temp_files",
+                        "temp_bytes",
+                        "deadlocks",
+                        "checksum_failures")
+                .nulls(TIMESTAMPTZ, "checksum_last_failure")
+                .nulls(
+                        FLOAT8,
+                        "blk_read_time",
+                        "blk_write_time",
+                        "session_time",
+                        "active_time",
+                        "idle_in_transaction_time")
+                .nulls(INT8, "sessions", "sessions_abandoned", "sessions_fatal", "sessions_killed")
+                .nulls(TIMESTAMPTZ, "stats_reset")
+                .build();
     }
 
     private static SystemTable<?> sequenceReads(String name, int oid) {
         return inPgCatalog(name, oid, CatalogObjects::sequences)
-            .column("relid", OID, RelationInfo::oid).column("schemaname", NAME, row -> row.schema().name()).column("relname", NAME, RelationInfo::name)
-            .nulls(INT8, "blks_read", "blks_hit").build();
+                .column("relid", OID, RelationInfo::oid)
+                .column("schemaname", NAME, row -> row.schema().name())
+                .column("relname", NAME, RelationInfo::name)
+                .nulls(INT8, "blks_read", "blks_hit")
+                .build();
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The views of `information_schema` about constraints. 
+/// The views of `information_schema` about constraints.
 final class StandardConstraintViews {
     /// The column of `table` that has the given place in a constraint, counted from 0.
     private record ColumnUse(
@@ -51,7 +51,14 @@ final class StandardConstraintViews {
                         13_102,
                         objects -> objects.constraints().filter(row -> row.condition() != null))
                 .fullName("constraint", row -> row)
-                .lookup("check_clause", VARCHAR, (objects, row) -> "(" + new ShownNames(objects).in(String.valueOf(row.condition())) + ")")
+                .lookup(
+                        "check_clause",
+                        VARCHAR,
+                        (objects, row) ->
+                                "("
+                                        + new ShownNames(objects)
+                                                .in(String.valueOf(row.condition()))
+                                        + ")")
                 .build();
     }
 

@@ -98,10 +98,7 @@ final class StandardRelationViews {
                 .lookup(
                         "column_default",
                         VARCHAR,
-                        (objects, row) ->
-                                row.isGenerated() || row.expression() == null
-                                        ? null
-                                        : new ShownNames(objects).in(row.expression()))
+                        (objects, row) -> row.isGenerated() ? null : row.shownExpression(objects))
                 .lookup(
                         "is_nullable",
                         VARCHAR,
@@ -184,7 +181,10 @@ final class StandardRelationViews {
                 .lookup("identity_minimum", VARCHAR, ofIdentity(Options::min, null))
                 .lookup("identity_cycle", VARCHAR, ofIdentity(Options::cycle, false))
                 .column("is_generated", VARCHAR, row -> row.isGenerated() ? "ALWAYS" : "NEVER")
-                .lookup("generation_expression", VARCHAR, (objects, row) -> row.isGenerated() ? row.shownExpression(objects) : null)
+                .lookup(
+                        "generation_expression",
+                        VARCHAR,
+                        (objects, row) -> row.isGenerated() ? row.shownExpression(objects) : null)
                 .lookup(
                         "is_updatable",
                         VARCHAR,

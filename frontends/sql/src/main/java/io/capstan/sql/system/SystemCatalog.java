@@ -63,6 +63,8 @@ public final class SystemCatalog {
         all.addAll(ExtensionTables.all());
 all.addAll(SessionViews.all());
 all.addAll(StandardUsageViews.all());
+        all.addAll(SessionViews.all());
+        all.addAll(StandardUsageViews.all());
         all.addAll(SummaryViews.all());
         all.addAll(TimeZoneViews.all());
         all.addAll(StandardRelationViews.all());
@@ -92,7 +94,7 @@ all.addAll(StandardUsageViews.all());
         // Others
         all.add(new AddedRows("pg_attribute", HiddenColumns::all));
         all.addAll(StandardUsageViews.notNullConstraints());
-all.add(new AddedRows("pg_description", ExtensionTables::initialComments));
+        all.add(new AddedRows("pg_description", ExtensionTables::initialComments));
         return List.copyOf(all);
     }
 }

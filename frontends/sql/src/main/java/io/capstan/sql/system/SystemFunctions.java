@@ -37,7 +37,7 @@ public final class SystemFunctions {
         functions.addAbsentFeatures();
         ServerFunctions.register(registry.stable());
         SizeFunctions.register(registry.stable());
-InspectionFunctions.register(registry.stable());
+        InspectionFunctions.register(registry.stable());
         StatementViews.register(registry);
         PartitionTables.register(registry.stable());
         PrivilegeFunctions.register(registry.stable());
@@ -217,7 +217,8 @@ InspectionFunctions.register(registry.stable());
                         comment(objects, a.int8(0), 0)
                                 .filter(comment ->
                                         !a.has(1) || isListedIn(objects, comment, a.text(1)))
-                                .map(ObjectComment::text).or(() -> ExtensionTables.initialComment(objects, a.int8(0))));
+                                .map(ObjectComment::text)
+                                .or(() -> ExtensionTables.initialComment(objects, a.int8(0))));
     }
 
     /// psql's queries name these. No oid belongs to an object of the kinds they describe.

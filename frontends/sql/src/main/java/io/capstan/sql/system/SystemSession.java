@@ -40,13 +40,18 @@ public interface SystemSession extends TypeContext {
             long createdUnixMicros) {}
 
     /// A row of `pg_prepared_statements`.
-record Prepared(String name, String text, long createdUnixMicros, List<SqlType> parameterTypes, boolean fromSql) {}
+    record Prepared(
+            String name,
+            String text,
+            long createdUnixMicros,
+            List<SqlType> parameterTypes,
+            boolean fromSql) {}
 
-default List<Prepared> preparedStatements() { return List.of(); }
+    default List<Prepared> preparedStatements() {
+        return List.of();
+    }
 
-
-
-/// The catalog as the running statement sees it.
+    /// The catalog as the running statement sees it.
     SqlCatalog catalog();
 
     /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.

@@ -281,6 +281,11 @@ public final class CatalogNamespace implements Namespace {
                 definition.oid(), _ -> relation(definition, Integer.MAX_VALUE));
     }
 
+    /// The query of a view, also of a materialized one.
+    public View view(ViewDefinition definition) {
+        return (View) relation(definition, Integer.MAX_VALUE);
+    }
+
     Relation relation(RelationDefinition definition, int lastVisibleColumn) {
         String schema = catalog.schema(definition.schemaOid()).name();
         return switch (definition) {

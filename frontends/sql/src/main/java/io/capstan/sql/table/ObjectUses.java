@@ -100,6 +100,13 @@ public final class ObjectUses {
                         StatementBinder.forDefinitions(withoutKey.forView(view)).viewQuery(view));
     }
 
+    /// The oids of the objects that one view uses.
+    public static List<Integer> ofView(CatalogNamespace names, ViewDefinition view) {
+        var uses = new ObjectUses(names);
+        uses.addQuery(view);
+        return uses.found.stream().map(ObjectUse::usedOid).toList();
+    }
+
     private void addExpressions(TableDefinition table) {
         for (TableColumn column : table.columns()) {
             if (column.defaultValue() instanceof ColumnDefault.Value value

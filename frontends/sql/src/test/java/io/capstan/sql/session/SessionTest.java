@@ -136,9 +136,7 @@ class SessionTest {
                 "set xmloption = document",
                 "create temp table u () with (replicas = 5)",
                 "create index on t using gin (n)",
-                "alter table t set (replicas = 5), add m int",
-                "create view v as table t; alter table t rename n to m",
-                "create view v as table t; alter table t rename to u"
+                "alter table t set (replicas = 5), add m int"
             })
     void whatIsNotSupportedIsRefused(String sql) {
         assertThat(db.outcome(sql)).isEqualTo("0A000");

@@ -57,6 +57,7 @@ public final class BuiltIns {
         MoneyFunctions.register(registry);
         ShapeFunctions.register(registry);
 CryptoFunctions.register(registry);
+        CryptoFunctions.register(registry);
         PatternFunctions.register(registry);
         DateTimeOperators.register(registry);
         DateTimeFunctions.register(registry);

@@ -22,8 +22,10 @@ final class Bcrypt {
     private static final int MAX_COST = 31;
     private static final int SUBKEYS = 18;
     private static final int WORDS = SUBKEYS + 4 * 256;
-    private static final Pattern SETTING = Pattern.compile("\\$2[aby]\\$(0[4-9]|[12]\\d|3[01])\\$([./A-Za-z0-9]{22}).*");
-    private static final String ALPHABET = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    private static final Pattern SETTING =
+            Pattern.compile("\\$2[aby]\\$(0[4-9]|[12]\\d|3[01])\\$([./A-Za-z0-9]{22}).*");
+    private static final String ALPHABET =
+            "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final String BASE64_ALPHABET = ALPHABET.substring(2) + "+/";
 
     /// Blowfish starts with the binary digits of the fraction of pi.
@@ -33,7 +35,12 @@ final class Bcrypt {
         private static Bytes compute() {
             int guardBits = 64;
             BigInteger one = BigInteger.ONE.shiftLeft(WORDS * Integer.SIZE + guardBits);
-            byte[] pi = arctangentOfInverse(5, one).shiftLeft(4).subtract(arctangentOfInverse(239, one).shiftLeft(2)).shiftRight(guardBits).toByteArray();
+            byte[] pi =
+                    arctangentOfInverse(5, one)
+                            .shiftLeft(4)
+                            .subtract(arctangentOfInverse(239, one).shiftLeft(2))
+                            .shiftRight(guardBits)
+                            .toByteArray();
             return Bytes.wrap(Arrays.copyOfRange(pi, 1, pi.length));
         }
 
@@ -56,18 +63,26 @@ final class Bcrypt {
     }
 
     static String salt(String kind, int cost, byte[] random) {
-        if (kind.matches("(?i)md5|x?des")) throw SqlException.unsupported("gen_salt('" + kind + "')").withHint("Use 'bf'.");
-        if (!kind.equalsIgnoreCase("bf")) throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "gen_salt: Unknown salt algorithm");
-        if (cost < MIN_COST || cost > MAX_COST) throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "gen_salt: Incorrect number of rounds");
+        if (kind.matches("(?i)md5|x?des"))
+            throw SqlException.unsupported("gen_salt('" + kind + "')").withHint("Use 'bf'.");
+        if (!kind.equalsIgnoreCase("bf"))
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "gen_salt: Unknown salt algorithm");
+        if (cost < MIN_COST || cost > MAX_COST)
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "gen_salt: Incorrect number of rounds");
         return "$2a$" + (cost < 10 ? "0" : "") + cost + "$" + encode(random);
     }
 
     /// `setting` is a salt, or an earlier result that begins with one.
     static String hash(byte[] password, String setting, Runnable checkInterrupt) {
-        if (!setting.startsWith("$2")) throw SqlException.unsupported("crypt() with another algorithm than 'bf'");
+        if (!setting.startsWith("$2"))
+            throw SqlException.unsupported("crypt() with another algorithm than 'bf'");
         Matcher parts = SETTING.matcher(setting);
-        if (!parts.matches()) throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid salt");
-        byte[] salt = Base64.getDecoder().decode(translate(parts.group(2), ALPHABET, BASE64_ALPHABET));
+        if (!parts.matches())
+            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid salt");
+        byte[] salt =
+                Base64.getDecoder().decode(translate(parts.group(2), ALPHABET, BASE64_ALPHABET));
         byte[] key = Arrays.copyOf(password, password.length + 1);
         var cipher = new Bcrypt();
         byte[] noSalt = new byte[1];
@@ -77,17 +92,25 @@ final class Bcrypt {
             cipher.expand(key, noSalt);
             cipher.expand(salt, noSalt);
         }
-        ByteBuffer text = ByteBuffer.wrap("OrpheanBeholderScryDoubt".getBytes(StandardCharsets.US_ASCII));
+        ByteBuffer text =
+                ByteBuffer.wrap("OrpheanBeholderScryDoubt".getBytes(StandardCharsets.US_ASCII));
         for (int i = 0; i < 64 * text.capacity(); i += Long.BYTES)
             text.putLong(i % text.capacity(), cipher.encrypt(text.getLong(i % text.capacity())));
-        return setting.substring(0, parts.start(2)) + encode(salt) + encode(Arrays.copyOf(text.array(), text.capacity() - 1));
+        return setting.substring(0, parts.start(2))
+                + encode(salt)
+                + encode(Arrays.copyOf(text.array(), text.capacity() - 1));
     }
 
     private void expand(byte[] key, byte[] salt) {
-        for (int i = 0; i < SUBKEYS; i++) state[i] ^= (int) cyclic(key, i * Integer.BYTES, Integer.BYTES);
+        for (int i = 0; i < SUBKEYS; i++)
+            state[i] ^= (int) cyclic(key, i * Integer.BYTES, Integer.BYTES);
         long block = 0;
         for (int i = 0; i < WORDS; i += 2) {
-            block = encrypt(salt.length == 1 ? block : block ^ cyclic(salt, i * Integer.BYTES, Long.BYTES));
+            block =
+                    encrypt(
+                            salt.length == 1
+                                    ? block
+                                    : block ^ cyclic(salt, i * Integer.BYTES, Long.BYTES));
             state[i] = (int) (block >>> Integer.SIZE);
             state[i + 1] = (int) block;
         }
@@ -95,7 +118,8 @@ final class Bcrypt {
 
     private static long cyclic(byte[] bytes, int start, int count) {
         long value = 0;
-        for (int i = start; i < start + count; i++) value = (value << Byte.SIZE) | (bytes[i % bytes.length] & 0xff);
+        for (int i = start; i < start + count; i++)
+            value = (value << Byte.SIZE) | (bytes[i % bytes.length] & 0xff);
         return value;
     }
 
@@ -118,7 +142,10 @@ final class Bcrypt {
     }
 
     private static String encode(byte[] bytes) {
-        return translate(Base64.getEncoder().withoutPadding().encodeToString(bytes), BASE64_ALPHABET, ALPHABET);
+        return translate(
+                Base64.getEncoder().withoutPadding().encodeToString(bytes),
+                BASE64_ALPHABET,
+                ALPHABET);
     }
 
     private static String translate(String text, String from, String to) {

@@ -36,7 +36,11 @@ final class UuidFunctions {
     private static UUID ofName(Arguments a, String algorithm, int version) {
         var namespace = (UUID) a.value(0);
         MessageDigest hash = CryptoFunctions.algorithm(algorithm);
-        hash.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(namespace.getMostSignificantBits()).putLong(namespace.getLeastSignificantBits()).array());
+        hash.update(
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(namespace.getMostSignificantBits())
+                        .putLong(namespace.getLeastSignificantBits())
+                        .array());
         ByteBuffer digest = ByteBuffer.wrap(hash.digest(Bytes.utf8(a.text(1)).toArray()));
         return marked(digest.getLong(), digest.getLong(), version);
     }
@@ -44,10 +48,14 @@ final class UuidFunctions {
     /// The node is always a random one, so no address of the machine shows.
     private static UUID ofTime(FunctionContext context) {
         long ticks = context.clockUnixMicros() * 10 + UNIX_EPOCH_TICKS;
-        return marked((ticks << 32) | ((ticks >>> 16) & 0xffff_0000L) | (ticks >>> 48), context.randomLong() | MULTICAST_BIT, 1);
+        return marked(
+                (ticks << 32) | ((ticks >>> 16) & 0xffff_0000L) | (ticks >>> 48),
+                context.randomLong() | MULTICAST_BIT,
+                1);
     }
 
     private static UUID marked(long high, long low, int version) {
-        return new UUID((high & ~0xf000L) | ((long) version << 12), (low & (-1L >>> 2)) | Long.MIN_VALUE);
+        return new UUID(
+                (high & ~0xf000L) | ((long) version << 12), (low & (-1L >>> 2)) | Long.MIN_VALUE);
     }
 }
