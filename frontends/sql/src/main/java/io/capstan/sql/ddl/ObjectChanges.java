@@ -67,11 +67,14 @@ record ObjectChanges(SchemaEdit edit) {
     private void replace(SchemaObject old, SchemaObject renamed) {
         if (new ObjectLookup(edit).withNameOf(renamed).isPresent())
             throw duplicate(renamed, old.schemaOid() != renamed.schemaOid());
-NameUpdates.around(edit, () -> {
-        edit.put(renamed);
-        for (ExtensionType member : edit.catalog().objects(ExtensionType.class))
-            if (member.extensionOid() == old.oid()) edit.put(member.inSchema(renamed.schemaOid()));
-});
+        NameUpdates.around(
+                edit,
+                () -> {
+                    edit.put(renamed);
+                    for (ExtensionType member : edit.catalog().objects(ExtensionType.class))
+                        if (member.extensionOid() == old.oid())
+                            edit.put(member.inSchema(renamed.schemaOid()));
+                });
     }
 
     private SqlException duplicate(SchemaObject object, boolean moved) {

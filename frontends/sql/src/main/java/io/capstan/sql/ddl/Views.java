@@ -20,7 +20,6 @@ import io.capstan.sql.syntax.With;
 import io.capstan.sql.table.CatalogNamespace;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// CREATE VIEW, and the search for the views that a change would break.

@@ -56,7 +56,7 @@ public final class BuiltIns {
         RangeFunctions.register(registry);
         MoneyFunctions.register(registry);
         ShapeFunctions.register(registry);
-CryptoFunctions.register(registry);
+        CryptoFunctions.register(registry);
         CryptoFunctions.register(registry);
         PatternFunctions.register(registry);
         DateTimeOperators.register(registry);
