@@ -59,7 +59,7 @@ on 1 table restore sql.shop --yes --at "$(sed 's/.* --at //' "$work/undo")"
 kept=$((rows - 1000 + $(wc -l <"$work/acked")))
 must_have shop $kept
 
-sql shop 'create role ann login; grant read on big to ann'
+sql shop 'create role ann login; set capstan.grant_by_name = on; grant select on big to ann'
 "$capstan" cert create-client ann >/dev/null
 start_writer 2000000
 sql shop 'reindex database'

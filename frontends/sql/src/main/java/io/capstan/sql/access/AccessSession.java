@@ -19,4 +19,6 @@ public interface AccessSession extends TableContext {
     CatalogNamespace namesOfRights();
 
     boolean isRowSecurityOn();
+
+    boolean grantsByName();
 }

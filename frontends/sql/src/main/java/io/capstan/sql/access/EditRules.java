@@ -7,14 +7,17 @@ import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TriggerDefinition;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.PrivilegeClass;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
@@ -79,6 +82,7 @@ public final class EditRules {
             return;
         }
         if (old != null) requireForChange(old);
+        requireForUses(entry, old);
         if (old == null || isRenamed(old, entry)) requireForCreation(entry);
         if (entry instanceof TableDefinition table)
             requireForReferences(table, old instanceof TableDefinition was ? was : null);
@@ -86,7 +90,9 @@ public final class EditRules {
 
     /// For an entry of the session's temporary schema.
     public void requireForTemporary(CatalogEntry entry) {
-        if (access.isSuperuser() || !(entry instanceof RelationDefinition)) return;
+        if (access.isSuperuser()) return;
+        requireForUses(entry, before.catalog().entry(entry.oid()).orElse(null));
+        if (schemaOid(entry) == 0) return;
         Rights rights = access.rights();
         if (rights.catalog().entry(entry.oid()).isEmpty()
                 && !rights.hasOnDatabase(rights.currentDatabase(), SqlPrivilege.TEMPORARY))
@@ -179,6 +185,37 @@ public final class EditRules {
         if (!rights.hasByName(rights.names().ofSchema(name), Privilege.CREATE)
                 && !rights.hasOnDatabase(rights.currentDatabase(), SqlPrivilege.CREATE))
             throw access.audited(rights.currentDatabase().denial());
+    }
+
+    /// USAGE of the types that the entry begins to use, and EXECUTE of a new trigger's function.
+    private void requireForUses(CatalogEntry entry, @Nullable CatalogEntry old) {
+        if (entry instanceof RoutineDefinition routine
+                && routine.options().isLeakproof()
+                && !(old instanceof RoutineDefinition was
+                        && was.options().isLeakproof()
+                        && was.body().equals(routine.body())))
+            throw access.denial("only superuser can define a leakproof function");
+        List<Integer> added = new ArrayList<>(usedOids(entry));
+        if (old != null) added.removeAll(usedOids(old));
+        for (SchemaObject used : before.catalog().objects()) {
+            if (!added.contains(used.oid()) && used.partOids().stream().noneMatch(added::contains))
+                continue;
+            PrivilegeClass kind =
+                    Securable.of(before.catalog(), used).map(Securable::kind).orElse(null);
+            if (kind == PrivilegeClass.TYPE
+                    || (kind == PrivilegeClass.FUNCTION && isTrigger(entry)))
+                access.require(used, kind.all());
+        }
+    }
+
+    private static List<Integer> usedOids(CatalogEntry entry) {
+        if (entry instanceof SchemaObject object)
+            return object.dependencies().stream().map(SchemaObject.Dependency::oid).toList();
+        List<TableColumn> columns =
+                entry instanceof TableDefinition table
+                        ? table.columns()
+                        : entry instanceof ViewDefinition view ? view.columns() : List.of();
+        return columns.stream().map(column -> column.type().oid()).toList();
     }
 
     private void requireForReferences(TableDefinition table, @Nullable TableDefinition old) {

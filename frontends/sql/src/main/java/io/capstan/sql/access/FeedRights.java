@@ -22,7 +22,8 @@ public record FeedRights(Rights rights) {
                 .object(TableDefinition.class, tableOid)
                 .filter(table ->
                         rights.has(table, SqlPrivilege.SELECT)
-                                && rights.mayUse(rights.catalog().schema(table.schemaOid())))
+                                && (rights.mayUse(rights.catalog().schema(table.schemaOid()))
+                                        || new EarlierGrants(rights).reach(table)))
                 .isPresent();
     }
 

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The part of a GRANT or REVOKE that concerns the cluster's grants on names of tables.
 ///
-/// GRANT gives such a grant for the words READ, WRITE and ADMINISTER, on a key-value table, and
-/// below cluster version 12. REVOKE also takes the ones that its words stand for.
+/// GRANT gives such a grant for the words READ, WRITE and ADMINISTER, on a key-value table, below
+/// cluster version 12, and with `capstan.grant_by_name`. REVOKE also takes the ones that its words
+/// stand for.
 public record GrantsByName(SessionAccess access, CatalogNamespace names, AccessDdl.Change change) {
     private static final List<String> WRITE_WORDS = List.of("insert", "update", "delete");
 

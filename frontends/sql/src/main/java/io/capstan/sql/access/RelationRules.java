@@ -36,7 +36,10 @@ record RelationRules(Rights rights, boolean isSecure) {
                 rights.catalog()
                         .object(SchemaDefinition.class, definition.schemaOid())
                         .orElse(null);
-        if (need.viewOid() == 0 && schema != null && !rights.mayUse(schema))
+        if (need.viewOid() == 0
+                && schema != null
+                && !rights.mayUse(schema)
+                && !(isSecure && new EarlierGrants(rights).reach(definition)))
             return Securable.of(rights.catalog(), schema).map(Securable::denial);
         // The policies of a table that is read in the past have gone with it.
         if (rights.catalog().entry(entry.oid()).isEmpty()

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewOptions;
@@ -115,6 +116,17 @@ public final class SessionAccess {
                         });
     }
 
+    /// Whether GRANT and REVOKE mean what they did before cluster version 12.
+    public boolean grantsByName() {
+        return session.grantsByName();
+    }
+
+    /// For the user of another session. Every name that is no role is a superuser of an insecure
+    /// cluster.
+    public boolean isSuperuserLogin(String name) {
+        return roles.graph().exists(name) ? roles.isSuperuser(name) : roles.policy().isEmpty();
+    }
+
     public boolean isInDefiner() {
         return definer != null;
     }
@@ -218,6 +230,9 @@ public final class SessionAccess {
                 || rights().hasAny(entry, privileges)
                 || RelationRules.isUnownedTemporary(
                         rights(), entry.oid(), roles.policy().isPresent())) return;
+        if (entry instanceof SequenceDefinition sequence
+                && roles.policy().isPresent()
+                && new EarlierGrants(rights()).drawFrom(sequence)) return;
         throw audited(Securable.of(rights().catalog(), entry).orElseThrow().denial());
     }
 
@@ -260,7 +275,13 @@ public final class SessionAccess {
                                     .filter(name ->
                                             now.catalog()
                                                     .schema(name)
-                                                    .map(now::mayUse)
+                                                    .map(schema ->
+                                                            now.mayUse(schema)
+                                                                    || (roles.policy().isPresent()
+                                                                            && new EarlierGrants(
+                                                                                            now)
+                                                                                    .reachAnyIn(
+                                                                                            schema)))
                                                     .orElse(true))
                                     .toList());
         return usablePath.usable();
@@ -310,6 +331,11 @@ public final class SessionAccess {
             throw audited(database(name).notOwner());
     }
 
+    public void requireRightToCheckpoint() {
+        if (!identity().hasPrivilegesOf("pg_checkpoint"))
+            throw denial("must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+    }
+
     /// For OWNER TO and its like.
     public void requireMemberOf(String role) {
         if (!isSuperuser()
@@ -349,6 +375,18 @@ public final class SessionAccess {
         var _ = session.transaction().lockCatalog();
         List<String> names = new StatementRules(this, session.names()).check(statement);
         audit((command + " " + String.join(", ", names)).strip());
+    }
+
+    /// For a statement that is first tried as one that changes only temporary objects.
+    public void requireForTemporary(Ddl statement) {
+        boolean creates =
+                statement instanceof Ddl.CreateView
+                        || statement instanceof Ddl.CreateTable
+                        || statement instanceof Ddl.CreateTableAs
+                        || statement instanceof Ddl.CreateSequence;
+        if (!creates && !isSuperuser()) {
+            var _ = new StatementRules(this, session.names()).check(statement);
+        }
     }
 
     /// For a statement that changes the shards of a table, and nothing in the catalog.

@@ -7,6 +7,7 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SqlPrivilege;
@@ -40,7 +41,12 @@ final class StatementRules {
             case Ddl.CreateSchema create -> createSchema(create.name());
             case Ddl.CreateDatabase create -> createDatabase(create.name(), "create");
             case Ddl.CreateIndex create -> own(Ddl.ObjectKind.TABLE, create.table());
-            case Ddl.AlterTable alter -> own(Ddl.ObjectKind.TABLE, alter.name());
+            case Ddl.AlterTable alter -> {
+                own(Ddl.ObjectKind.TABLE, alter.name());
+                for (AlterAction action : alter.actions())
+                    if (action instanceof AlterAction.Attach attach)
+                        own(Ddl.ObjectKind.TABLE, attach.partition());
+            }
             case Ddl.AlterSequence alter -> own(Ddl.ObjectKind.TABLE, alter.name());
             case Ddl.CommentOnColumn comment -> own(Ddl.ObjectKind.TABLE, comment.table());
             case Ddl.CommentOnConstraint comment -> own(Ddl.ObjectKind.TABLE, comment.table());

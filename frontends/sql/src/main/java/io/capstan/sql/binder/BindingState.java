@@ -395,7 +395,7 @@ final class BindingState {
                 modifications,
                 slots.count(),
                 needs.all(),
-                needs.qualified(),
+                needs.namedOids(),
                 policies.keys(),
                 routineVolatility,
                 typeUses.any(),

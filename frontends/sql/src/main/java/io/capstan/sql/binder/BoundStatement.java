@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// executions that it starts.
 public final class BoundStatement {
     private final List<Need> needs;
-    private final List<Integer> qualifiedOids;
+    private final List<Integer> namedOids;
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
@@ -38,7 +38,7 @@ public final class BoundStatement {
             Map<Integer, WriteInWith> modificationsBySlot,
             int slotCount,
             List<Need> needs,
-            List<Integer> qualifiedOids,
+            List<Integer> namedOids,
             List<PolicyBinder.Key> policyKeys,
             @Nullable Volatility routineVolatility,
             boolean namesUserTypes,
@@ -47,7 +47,7 @@ public final class BoundStatement {
         this.routineVolatility = routineVolatility;
         this.estimates = estimates;
         this.needs = needs;
-        this.qualifiedOids = qualifiedOids;
+        this.namedOids = namedOids;
         this.policyKeys = policyKeys;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
@@ -104,9 +104,9 @@ public final class BoundStatement {
         for (Need each : needs) context.require(each);
     }
 
-    /// The objects other than relations that it names with their schemas.
-    public List<Integer> qualifiedOids() {
-        return qualifiedOids;
+    /// The objects other than relations that it names itself.
+    public List<Integer> namedOids() {
+        return namedOids;
     }
 
     /// Whether it was bound for another role, or other policies of row-level security.

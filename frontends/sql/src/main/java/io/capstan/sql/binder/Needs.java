@@ -22,7 +22,7 @@ final class Needs {
             int since) {}
 
     private final List<Need> needs = new ArrayList<>();
-    private final List<Integer> qualified = new ArrayList<>();
+    private final List<Integer> namedOids = new ArrayList<>();
     private final List<Target> targets = new ArrayList<>();
 
     /// By slot: the number of the last use.
@@ -35,13 +35,13 @@ final class Needs {
         lastUses[slot] = ++uses;
     }
 
-    /// For a routine that the statement names with its schema.
-    void noteQualified(int oid) {
-        qualified.add(oid);
+    /// For a routine that the statement itself names, so that it needs USAGE of its schema.
+    void noteNamed(int oid) {
+        namedOids.add(oid);
     }
 
-    List<Integer> qualified() {
-        return qualified;
+    List<Integer> namedOids() {
+        return namedOids;
     }
 
     void add(Need need) {

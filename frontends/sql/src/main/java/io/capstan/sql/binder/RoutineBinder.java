@@ -108,8 +108,8 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                                         "arguments declared polymorphic are not all alike"));
         binder.state().noteRoutine(definition.volatility());
         binder.state().noteObject(match.routine().identity().oid());
-        if (call.name().schema() != null && binder.scope().namespace().viewOid() == 0)
-            binder.state().needs.noteQualified(match.routine().identity().oid());
+        if (binder.scope().namespace().viewOid() == 0)
+            binder.state().needs.noteNamed(match.routine().identity().oid());
         return new Bound(match, function, arguments);
     }
 

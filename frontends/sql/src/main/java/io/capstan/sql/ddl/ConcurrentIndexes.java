@@ -133,7 +133,12 @@ public final class ConcurrentIndexes {
                                     TableLockMode.SHARE_UPDATE_EXCLUSIVE,
                                     true);
                             transaction.dependOn(found.table());
-                            new IndexValidation(context, found.table(), found.index()).run();
+                            session.access()
+                                    .runAsOwnerOf(
+                                            found.table().oid(),
+                                            new IndexValidation(
+                                                            context, found.table(), found.index())
+                                                    ::run);
                             return steps.edit(edit -> {
                                 edit.putOnline(completion.of(edit, stillBuilding(built)));
                                 return true;

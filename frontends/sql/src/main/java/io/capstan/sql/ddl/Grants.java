@@ -28,6 +28,7 @@ import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.DatabaseRename;
+import io.capstan.sql.type.TypeNames;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -39,11 +40,13 @@ final class Grants {
     private final SessionAccess access;
     private final AccessDdl.Change change;
     private final AclChange lists;
+    private final boolean usesLists;
 
     Grants(SchemaEdit edit, AccessDdl.Change change) {
         this.edit = edit;
         this.access = edit.access();
         this.change = change;
+        this.usesLists = !access.grantsByName() && edit.allowsNewFormats();
         this.lists = new AclChange(access, change, edit::notice);
     }
 
@@ -53,8 +56,7 @@ final class Grants {
         switch (target) {
             case AccessDdl.ByName(PrivilegeClass kind, List<QualifiedName> names) ->
                     names.forEach(name -> onNamed(kind, name));
-            case AccessDdl.OfObjects(List<ObjectName> names) ->
-                    names.forEach(name -> onObject(new ObjectLookup(edit).require(name)));
+            case AccessDdl.OfObjects(List<ObjectName> names) -> names.forEach(this::onObjectNamed);
             case AccessDdl.AllIn(String plural, List<String> schemas) ->
                     schemas.forEach(schema -> onAllIn(plural, schema));
         }
@@ -87,8 +89,8 @@ final class Grants {
                     return;
                 }
                 SchemaDefinition schema = new Schemas(edit).find(name.name(), false).orElseThrow();
-                if (edit.allowsNewFormats()) onObject(schema);
-                byName(new GrantsByName.Target(schema, "", true), !edit.allowsNewFormats());
+                if (usesLists) onObject(schema);
+                byName(new GrantsByName.Target(schema, "", true), !usesLists);
             }
             default -> onRelationNamed(kind, name);
         }
@@ -103,18 +105,38 @@ final class Grants {
                     "this " + change.command() + " on the built-in " + object);
     }
 
+    private void onObjectNamed(ObjectName name) {
+        CatalogNamespace names = edit.context().names();
+        String schema =
+                Objects.requireNonNullElse(name.name().schema(), CatalogNamespace.SYSTEM_SCHEMA);
+        boolean isRoutine = name.kind().naming() == SchemaObjectKind.Naming.WITH_ARGUMENTS;
+        boolean isBuiltIn =
+                schema.equals(CatalogNamespace.SYSTEM_SCHEMA)
+                        && (isRoutine
+                                ? !names.functions().overloads(name.name().name()).isEmpty()
+                                        && names.routines(null, name.name().name()).isEmpty()
+                                : TypeNames.find(name.name().name()).isPresent()
+                                        && name.kind() == SchemaObjectKind.TYPE);
+        if (isBuiltIn && isRoutine)
+            onBuiltIn("function " + name.name(), SqlPrivilege.EXECUTE, PrivilegeClass.FUNCTION);
+        else if (isBuiltIn
+                || (name.kind() == SchemaObjectKind.TYPE && names.find(name.name()).isPresent()))
+            onBuiltIn("type " + name.name(), SqlPrivilege.USAGE, PrivilegeClass.TYPE);
+        else onObject(new ObjectLookup(edit).require(name));
+    }
+
     private void onDatabase(String name) {
         var stored = new DatabaseAccess(name);
         if (!stored.isKnown(edit.database().store())) throw DatabaseRename.undefined(name);
         TemporaryEdits.require(edit, false);
         int wanted = onWhole(PrivilegeClass.DATABASE);
-        if (edit.allowsNewFormats() && wanted != 0)
+        if (usesLists && wanted != 0)
             stored.change(
                     edit.context().transaction(),
                     list ->
                             list.withItems(
                                     lists.applyTo(Securable.ofDatabase(name, list), wanted)));
-        byName(new GrantsByName.Target(null, name, true), !edit.allowsNewFormats());
+        byName(new GrantsByName.Target(null, name, true), !usesLists);
     }
 
     private void onRelationNamed(PrivilegeClass kind, QualifiedName name) {
@@ -138,7 +160,7 @@ final class Grants {
         access.requireUsage(relation.schemaOid());
         if (kind == PrivilegeClass.SEQUENCE && !(relation instanceof SequenceDefinition))
             throw SchemaEdit.wrongKind(name, Ddl.ObjectKind.SEQUENCE);
-        boolean onlyByName = GrantsByName.isOnlyWayTo(relation) || !edit.allowsNewFormats();
+        boolean onlyByName = GrantsByName.isOnlyWayTo(relation) || !usesLists;
         if (!onlyByName) onRelation(relation, kind);
         byName(new GrantsByName.Target(relation, "", false), onlyByName);
     }
@@ -147,7 +169,7 @@ final class Grants {
         if (CatalogNamespace.isSystemSchema(schemaName) && change.grants()) return;
         SchemaDefinition schema = new Schemas(edit).find(schemaName, false).orElseThrow();
         access.requireUsage(schema.oid());
-        boolean onlyByName = plural.equals("tables") && !edit.allowsNewFormats();
+        boolean onlyByName = plural.equals("tables") && !usesLists;
         for (CatalogEntry entry : onlyByName ? List.<CatalogEntry>of() : edit.catalog().entries()) {
             if (EditRules.schemaOid(entry) != schema.oid() || !isAmong(plural, entry)) continue;
             if (entry instanceof RelationDefinition relation)

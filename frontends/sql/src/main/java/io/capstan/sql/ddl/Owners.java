@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.Acls;
 import io.capstan.sql.access.EditRules;
 import io.capstan.sql.access.Rights;
@@ -9,12 +10,15 @@ import io.capstan.sql.access.Securable;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Option;
@@ -115,6 +119,22 @@ record Owners(SchemaEdit edit) {
                 && !SchemaDefinition.isTemporary(schema.oid())
                 && !rights.of(access().identityOf(role)).has(schema, SqlPrivilege.CREATE))
             throw access().audited(Securable.of(edit.catalog(), schema).orElseThrow().denial());
+    }
+
+    /// For OWNED BY. A sequence that the statement creates has no owner yet.
+    void requireSameOwner(SequenceDefinition sequence, TableDefinition table) {
+        SqlCatalog before = edit.namesBefore().catalog();
+        if (before.entry(table.oid()).isEmpty()
+                || (access().roles().policy().isPresent()
+                        && access().rights().hasByName(table, Privilege.ADMINISTER))) return;
+        String owner =
+                before.entry(sequence.oid()).isPresent()
+                        ? Securable.ownerOf(before, sequence.oid())
+                        : access().identity().role();
+        if (!owner.equals(Securable.ownerOf(before, table.oid())))
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "sequence must have same owner as table it is linked to");
     }
 
     /// The sequences of a table's columns go with it.

@@ -28,6 +28,7 @@ import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.PolicyDdl;
 import io.capstan.sql.syntax.RoleName;
+import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
@@ -148,11 +149,24 @@ record Policies(SchemaEdit edit) {
                         + " WHERE ";
         return "("
                 + ExplicitViewText.withAllSchemas(
-                                TypeMentions.qualified(edit, start + written.text()),
+                                TypeMentions.qualified(
+                                        edit,
+                                        start
+                                                + withSchemasOfRoutines(
+                                                        written.text(), binder.usedObjects())),
                                 names,
                                 names.withoutSearchPath())
                         .substring(start.length())
                 + ")";
+    }
+
+    private String withSchemasOfRoutines(String written, List<Integer> usedOids) {
+        String sql = written;
+        for (int oid : usedOids)
+            if (edit.catalog().entry(oid).orElse(null) instanceof SchemaObject routine
+                    && routine.kind().naming() == SchemaObjectKind.Naming.WITH_ARGUMENTS)
+                sql = PolicyText.qualifyCalls(sql, qualifiedName(edit.catalog(), routine));
+        return sql;
     }
 
     private RowExpression bind(StatementBinder binder, TableDefinition table, Expr condition) {
@@ -197,7 +211,7 @@ record Policies(SchemaEdit edit) {
     void followRenames() {
         SqlCatalog before = edit.namesBefore().catalog();
         for (RowPolicy policy : edit.catalog().objects(RowPolicy.class)) {
-            if (!policy.equals(before.entry(policy.oid()).orElse(null))) continue;
+            if (before.entry(policy.oid()).isEmpty()) continue;
             String using = followed(policy, policy.using());
             String check = followed(policy, policy.check());
             if (!Objects.equals(using, policy.using()) || !Objects.equals(check, policy.check()))
@@ -231,6 +245,14 @@ record Policies(SchemaEdit edit) {
                                 policy.dependencies().stream().map(SchemaObject.Dependency::oid))
                         .distinct()
                         .toList()) {
+            if (before.entry(oid).orElse(null) instanceof SchemaObject was
+                    && edit.catalog().entry(oid).orElse(null) instanceof SchemaObject object
+                    && !qualifiedName(before, was).equals(qualifiedName(edit.catalog(), object)))
+                sql =
+                        PolicyText.renameObject(
+                                sql,
+                                qualifiedName(before, was),
+                                qualifiedName(edit.catalog(), object));
             if (!(before.entry(oid).orElse(null) instanceof RelationDefinition old)
                     || !(edit.catalog().entry(oid).orElse(null) instanceof RelationDefinition now))
                 continue;
@@ -272,6 +294,14 @@ record Policies(SchemaEdit edit) {
                     sql = StoredExpressions.renameColumn(sql, was.name(), column.name());
             }
         return sql;
+    }
+
+    private static List<String> qualifiedName(SqlCatalog catalog, SchemaObject object) {
+        return List.of(
+                catalog.object(SchemaDefinition.class, object.schemaOid())
+                        .map(SchemaDefinition::name)
+                        .orElse(""),
+                object.name());
     }
 
     private static List<String> qualifiedName(SqlCatalog catalog, RelationDefinition relation) {

@@ -113,10 +113,16 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         edit.put(table);
         edit.change().excludeWriters(old);
         var builder = new TableBuilder(edit.context(), table);
-        var _ =
-                edit.context()
-                        .progress()
-                        .show("REINDEX", table.oid(), 0, () -> builder.rebuildIndexes(storageIds));
+        edit.asOwnerOf(
+                old,
+                () ->
+                        edit.context()
+                                .progress()
+                                .show(
+                                        "REINDEX",
+                                        old.oid(),
+                                        0,
+                                        () -> builder.rebuildIndexes(storageIds)));
         if (statement.verbose())
             edit.notice(Notice.of("table \"" + table.name() + "\" was reindexed"));
     }

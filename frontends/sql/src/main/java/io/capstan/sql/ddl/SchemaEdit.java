@@ -64,6 +64,14 @@ final class SchemaEdit {
         return access;
     }
 
+    /// For work that evaluates the expressions of a table's indexes, which may call its owner's
+    /// routines.
+    void asOwnerOf(TableDefinition table, Runnable work) {
+        if (namesBefore.catalog().entry(table.oid()).isPresent())
+            access.runAsOwnerOf(table.oid(), work);
+        else work.run();
+    }
+
     EditRules rules() {
         return rules;
     }
@@ -147,6 +155,9 @@ final class SchemaEdit {
             return true;
         } catch (KvException refused) {
             if (refused.kind() != KvException.Kind.UNSUPPORTED) throw refused;
+            return false;
+        } catch (SqlException refused) {
+            if (refused.state() != SqlState.FEATURE_NOT_SUPPORTED) throw refused;
             return false;
         }
     }

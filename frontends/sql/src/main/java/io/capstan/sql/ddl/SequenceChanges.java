@@ -114,6 +114,7 @@ record SequenceChanges(SchemaEdit edit) {
         }
         if (ownedBy.table() == null || ownedBy.column() == null) return null;
         TableDefinition table = edit.requireTable(ownedBy.table());
+        new Owners(edit).requireSameOwner(sequence, table);
         requireSameSchema(table, sequence.schemaOid());
         return new SequenceDefinition.Owner(
                 table.oid(), SchemaEdit.requireColumn(table, ownedBy.column()).number());

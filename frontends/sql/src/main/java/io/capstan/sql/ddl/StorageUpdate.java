@@ -78,11 +78,14 @@ final class StorageUpdate {
         newIndexes.removeAll(old.storageIds());
         if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
         if (edit.change().keepsWriters(table.oid())) {
-            new TableBuilder(context, table).rebuildIndexes(newIndexes);
+            edit.asOwnerOf(
+                    table, () -> new TableBuilder(context, table).rebuildIndexes(newIndexes));
             return;
         }
         edit.change().excludeWriters(old);
-        fill(table, context.writable(table).stored().scanAll(context), newIndexes);
+        edit.asOwnerOf(
+                table,
+                () -> fill(table, context.writable(table).stored().scanAll(context), newIndexes));
     }
 
     /// A rewrite shows its progress like an index build.

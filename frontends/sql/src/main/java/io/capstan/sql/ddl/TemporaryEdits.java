@@ -85,6 +85,7 @@ final class TemporaryEdits {
 
     private Optional<String> attempt(boolean withoutLock, Function<SchemaEdit, String> work) {
         if (!withoutLock) access.requireFor(statement, DdlStatements.command(statement));
+        else access.requireForTemporary(statement);
         List<Notice> held = new ArrayList<>();
         boolean outer = temporary.areBeingEdited();
         temporary.setBeingEdited(withoutLock);

@@ -15,18 +15,40 @@ public final class PolicyText {
                 .anyMatch(token -> List.of("select", "values", "table").contains(token.syntax()));
     }
 
-    /// Replaces `schema.relation`, and the relation's name before a column.
-    public static String renameRelation(String sql, List<String> old, List<String> renamed) {
+    /// Puts the schema before each call of the routine that has none.
+    public static String qualifyCalls(String sql, List<String> routine) {
+        List<Token> tokens = tokens(sql);
+        var text = new StringBuilder(sql);
+        for (int i = tokens.size() - 2; i >= 0; i--)
+            if (isWord(tokens, i, routine.getLast())
+                    && tokens.get(i + 1).syntax().equals("(")
+                    && !isDot(tokens, i - 1))
+                text.insert(tokens.get(i).start(), Identifiers.quote(routine.getFirst()) + ".");
+        return text.toString();
+    }
+
+    /// Replaces `schema.name` of a routine, type or collation.
+    public static String renameObject(String sql, List<String> old, List<String> renamed) {
         List<Token> tokens = tokens(sql);
         SortedMap<Integer, String> edits = new TreeMap<>();
         for (int i = 0; i < tokens.size(); i++) {
-            if (isAt(tokens, i, old)) {
-                edits.put(i, renamed.getFirst());
-                edits.put(i + 2, renamed.getLast());
-            } else if (isWord(tokens, i, old.getLast())
-                    && isDot(tokens, i + 1)
-                    && !isDot(tokens, i - 1)) edits.putIfAbsent(i, renamed.getLast());
+            if (!isAt(tokens, i, old)) continue;
+            edits.put(i, renamed.getFirst());
+            edits.put(i + 2, renamed.getLast());
         }
+        return edited(sql, tokens, edits);
+    }
+
+    /// Replaces `schema.relation`, and the relation's name before a column.
+    public static String renameRelation(String stored, List<String> old, List<String> renamed) {
+        String sql = renameObject(stored, old, renamed);
+        List<Token> tokens = tokens(sql);
+        SortedMap<Integer, String> edits = new TreeMap<>();
+        for (int i = 0; i < tokens.size(); i++)
+            if (isWord(tokens, i, old.getLast())
+                    && isDot(tokens, i + 1)
+                    && !isDot(tokens, i - 1)
+                    && !isAt(tokens, i, renamed)) edits.put(i, renamed.getLast());
         return edited(sql, tokens, edits);
     }
 

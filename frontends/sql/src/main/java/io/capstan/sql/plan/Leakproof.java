@@ -39,7 +39,7 @@ public final class Leakproof {
     private static boolean compares(ResolvedCall operator) {
         return COMPARISONS.contains(operator.name())
                 && operator.argumentTypes().stream()
-                        .allMatch(type -> "BDENSTU".indexOf(type.category()) >= 0);
+                        .allMatch(type -> "BDEINSTUV".indexOf(type.category()) >= 0);
     }
 
     /// Plans a table with guards. The scan checks the first of them and all safe conditions; the

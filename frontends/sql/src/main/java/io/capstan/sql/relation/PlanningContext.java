@@ -15,6 +15,9 @@ public interface PlanningContext extends StatementContext {
     /// as [#policiesOf] gives the same answers.
     @Nullable Object policyKey(int tableOid);
 
+    /// False for a view of the past that has another query today.
+    boolean hasQuery(int viewOid, String sql);
+
     /// The value of a setting such as `enable_hashjoin`.
     boolean isEnabled(String setting);
 }

@@ -4,6 +4,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.syntax.PrivilegeClass;
 import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,16 +81,43 @@ public record AccessList(
         return items != null && items.stream().anyMatch(item -> item.names(role));
     }
 
-    /// Whether some role may have lost a privilege on the object. Its open writers must then fail,
-    /// whereas a GRANT need not disturb them.
-    public static boolean isNarrowed(SqlCatalog before, SqlCatalog after, int objectOid) {
+    /// Whether some role may have lost a privilege that writing to the table needs. Its open
+    /// writers must then fail, whereas a GRANT need not disturb them.
+    public static boolean isNarrowedForWriters(
+            SqlCatalog before, SqlCatalog after, TableDefinition table) {
+        if (after.objects().isEmpty() && before.objects().isEmpty()) return false;
+        for (TableColumn column : table.columns())
+            if (column.defaultValue() instanceof ColumnDefault.Value value
+                    && value.sequenceOid() != 0
+                    && isNarrowed(before, after, value.sequenceOid(), PrivilegeClass.SEQUENCE))
+                return true;
+        return isNarrowed(before, after, table.oid(), PrivilegeClass.TABLE)
+                || mayUse(before, table.schemaOid()).stream()
+                        .anyMatch(role -> !mayUse(after, table.schemaOid()).contains(role));
+    }
+
+    /// The roles with USAGE of a schema.
+    private static List<String> mayUse(SqlCatalog catalog, int schemaOid) {
+        AccessList list = of(catalog, schemaOid, 0);
+        if (list.items != null)
+            return list.items.stream()
+                    .filter(item -> (item.privileges() & SqlPrivilege.USAGE.bit()) != 0)
+                    .map(AclItem::grantee)
+                    .toList();
+        return schemaOid == SchemaDefinition.PUBLIC.oid()
+                ? List.of(AclItem.PUBLIC)
+                : Stream.of(list.owner).filter(role -> !role.equals(NO_OWNER)).toList();
+    }
+
+    private static boolean isNarrowed(
+            SqlCatalog before, SqlCatalog after, int objectOid, PrivilegeClass kind) {
         List<AccessList> old = before.childrenOf(AccessList.class, objectOid);
         if (old.equals(after.childrenOf(AccessList.class, objectOid))) return false;
         return Stream.concat(Stream.of(of(before, objectOid, 0)), old.stream())
-                .anyMatch(list -> !of(after, objectOid, list.parentColumn).includes(list));
+                .anyMatch(list -> !of(after, objectOid, list.parentColumn).includes(list, kind));
     }
 
-    private boolean includes(AccessList old) {
+    private boolean includes(AccessList old, PrivilegeClass kind) {
         if (!owner.equals(old.owner)) return false;
         if (items == null) return old.items == null;
         List<AclItem> had =
@@ -97,7 +125,7 @@ public record AccessList(
                         ? old.items
                         : owner.isEmpty()
                                 ? List.of()
-                                : List.of(new AclItem(owner, owner, PrivilegeClass.TABLE.all(), 0));
+                                : List.of(new AclItem(owner, owner, kind.all(), 0));
         return had.stream()
                 .allMatch(item ->
                         items.stream()

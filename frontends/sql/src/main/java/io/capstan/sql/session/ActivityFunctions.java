@@ -1,5 +1,8 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.Signal;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
@@ -39,7 +42,12 @@ record ActivityFunctions(SessionContext context, int processId) {
 
     private boolean send(boolean terminates) {
         boolean isAdministrator = context.access().isSuperuser();
-        var signal = new Signal(processId, terminates, context.access().user(), isAdministrator);
+        var signal =
+                new Signal(
+                        processId,
+                        terminates,
+                        isAdministrator ? context.access().user() : sender(),
+                        isAdministrator);
         return switch (context.clusterActivity().send(signal)) {
             case DELIVERED -> {
                 context.deadline().check(); // The signal may be for this session.
@@ -54,6 +62,22 @@ record ActivityFunctions(SessionContext context, int processId) {
                                             + " belongs to another user")
                             .withHint("Stopping it needs administer on *.");
         };
+    }
+
+    /// The user of the other session if this one may act for it, and otherwise a name that no user
+    /// has.
+    private String sender() {
+        SessionAccess access = context.access();
+        return context.clusterActivity().sessions().stream()
+                .filter(other -> other.processId() == processId)
+                .map(SessionReport::user)
+                .filter(user ->
+                        !access.isSuperuserLogin(user)
+                                && (access.identity().hasPrivilegesOf(user)
+                                        || access.identity()
+                                                .hasPrivilegesOf(RoleGraph.SIGNAL_BACKEND)))
+                .findFirst()
+                .orElse("");
     }
 
     private boolean terminateWithin(long timeoutMillis) {

@@ -69,8 +69,10 @@ final class CheckCommand implements Plan {
             String step =
                     "checking " + table.name() + ", table " + (i + 1) + " of " + tables.size();
             report(step);
-            new TableCheck(context, table)
-                    .run(count -> advance(step, count))
+            context.access()
+                    .asOwnerOf(
+                            table.oid(),
+                            () -> new TableCheck(context, table).run(count -> advance(step, count)))
                     .forEach(problem -> rows.add(row(problem)));
         }
         report("checked " + tables.size() + (tables.size() == 1 ? " table" : " tables"));

@@ -34,7 +34,7 @@ final class MeasuredStatement {
         long queryId = text.fingerprint();
         if (!hidesConstants && !(statement instanceof TransactionControl))
             queryId = 31 * queryId + text.text().hashCode();
-        key = new StatementKey(context.activity().user(), context.activity().database(), queryId);
+        key = new StatementKey(context.access().user(), context.activity().database(), queryId);
     }
 
     /// PostgreSQL does so only for queries and changes of rows. These others often carry data too.

@@ -147,7 +147,7 @@ final class RowPlan implements Plan {
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
-        for (int oid : bound.qualifiedOids()) context.access().requireUsageFor(oid);
+        for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         if (!onlyReads()) context.allowStaging();
         if (callsVolatileRoutines()) context.view().freeze(context.memory());
         context.useRows(bound.relations());

@@ -29,6 +29,7 @@ import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.PolicyConstraint;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Keyspace;
@@ -120,7 +121,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         this.directory = directory;
         this.policy = roles.policy();
         this.access = new SessionAccess(roles, this);
-        settings.fixRoleWhile(access::isInDefiner);
+        settings.follow(access);
         this.database = database;
         this.statistics = statistics;
         this.settings = settings;
@@ -185,6 +186,20 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public @Nullable Object policyKey(int tableOid) {
         return state.started() == null ? null : new RowSecurityRules(access, this).key(tableOid);
+    }
+
+    @Override
+    public boolean grantsByName() {
+        return settings.get(Setting.GRANT_BY_NAME).equals("on");
+    }
+
+    @Override
+    public boolean hasQuery(int viewOid, String sql) {
+        return state.started() == null
+                || catalogOfRights()
+                        .object(ViewDefinition.class, viewOid)
+                        .map(view -> view.sql().equals(sql))
+                        .orElse(true);
     }
 
     @Override

@@ -83,7 +83,7 @@ final class SessionFunctions {
         registry.scalar(
                 "currval(regclass) int8",
                 call -> context(call).sequences().currentValue(sequence(call, "rU")));
-        registry.scalar("lastval() int8", call -> context(call).sequences().lastValue());
+        registry.scalar("lastval() int8", SessionFunctions::lastValue);
         registry.scalar("setval(regclass, int8) int8", call -> setValue(call, true));
         registry.scalar("setval(regclass, int8, bool) int8", call -> setValue(call, call.bool(2)));
     }
@@ -105,6 +105,16 @@ final class SessionFunctions {
         if (!SchemaDefinition.isTemporary(call.int8(0)))
             context(call).requireReadWrite("nextval()");
         return context(call).sequences().nextValue(sequence(call, "wU"));
+    }
+
+    private static long lastValue(Arguments call) {
+        SessionContext context = context(call);
+        long value = context.sequences().lastValue();
+        context.names()
+                .catalog()
+                .entry(context.sequences().lastUsedOid())
+                .ifPresent(sequence -> context.access().require(sequence, SqlPrivilege.bits("rU")));
+        return value;
     }
 
     private static long setValue(Arguments call, boolean called) {

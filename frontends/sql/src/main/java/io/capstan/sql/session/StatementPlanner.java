@@ -104,7 +104,8 @@ record StatementPlanner(
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
             // A commit is durable when it returns.
-            case Command.Checkpoint _ -> action("CHECKPOINT", () -> {});
+            case Command.Checkpoint _ ->
+                    action("CHECKPOINT", context.access()::requireRightToCheckpoint);
             case Command.CreateTableAsExecute create ->
                     _ -> changeSchema(new NamedStatements(session).withQuery(create));
             case Command.Check check -> new CheckCommand(context, check);

@@ -2,6 +2,7 @@ package io.capstan.sql.system;
 
 import io.capstan.sql.access.Acls;
 import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -9,6 +10,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.syntax.PrivilegeClass;
+import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.type.ArrayValue;
 import java.util.ArrayList;
@@ -37,6 +39,8 @@ final class AclText {
                 "aclexplode(aclitem[]) (grantor oid, grantee oid, privilege_type text, is_grantable bool)",
                 AclText::explode);
         registry.scalar("makeaclitem(oid, oid, text, bool) aclitem", AclText::make);
+        registry.scalar("=(aclitem, aclitem) bool", a -> a.text(0).equals(a.text(1)));
+        registry.scalar("@>(aclitem[], aclitem) bool", AclText::contains);
         registry.scalar("aclcontains(aclitem[], aclitem) bool", AclText::contains);
     }
 
@@ -52,6 +56,14 @@ final class AclText {
         return text.append('/').append(quote(roles.shown(item.grantor()))).toString();
     }
 
+    static String normalize(String text, SessionAccess access) {
+        AclItem item = parse(text, access.roles());
+        for (String role : List.of(item.grantee(), item.grantor()))
+            if (!role.equals(AclItem.PUBLIC))
+                access.resolve(new RoleName(RoleName.Kind.NAMED, role));
+        return format(item, access.roles());
+    }
+
     private static String quote(String name) {
         return name.matches("\\w*") ? name : '"' + name.replace("\"", "\"\"") + '"';
     }
@@ -59,7 +71,11 @@ final class AclText {
     private static AclItem parse(String text, SessionRoles roles) {
         Matcher parts = ITEM.matcher(text);
         if (!parts.matches())
-            throw new SqlException(SqlState.INVALID_TEXT_REPRESENTATION, "missing \"=\" sign");
+            throw new SqlException(
+                    SqlState.INVALID_TEXT_REPRESENTATION,
+                    text.matches("\\s*\\w+\\s*")
+                            ? "unrecognized key word: \"" + text.strip() + '"'
+                            : "missing \"=\" sign");
         String letters = parts.group(2);
         if (!letters.matches("([" + SqlPrivilege.letters() + "]\\*?)*+"))
             throw new SqlException(

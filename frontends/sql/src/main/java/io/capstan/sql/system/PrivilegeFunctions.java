@@ -66,6 +66,12 @@ record PrivilegeFunctions(CatalogObjects objects, Arguments a, Rights rights, in
                 registry.scalar(
                         "pg_has_role(" + user + role + ", text) bool",
                         a -> of(a, !user.isEmpty()).hasRole());
+        add(registry, "has_server_privilege", "", call -> call.onNothing("server"));
+        add(
+                registry,
+                "has_foreign_data_wrapper_privilege",
+                "",
+                call -> call.onNothing("foreign-data wrapper"));
         AclText.register(registry);
         PolicyTables.register(registry);
     }
@@ -130,6 +136,10 @@ record PrivilegeFunctions(CatalogObjects objects, Arguments a, Rights rights, in
                     || holds(
                             AccessList.of(objects.catalog(), relation.oid(), column.number()),
                             wanted);
+        if (given instanceof Long number
+                ? number < 0 && number >= -6
+                : given.toString().matches("ctid|tableoid|[xc]m(in|ax)"))
+            return holds(relation, wanted);
         if (given instanceof String name)
             throw SqlErrors.of(
                     SqlState.UNDEFINED_COLUMN,
@@ -225,6 +235,13 @@ record PrivilegeFunctions(CatalogObjects objects, Arguments a, Rights rights, in
                 && !List.of("pg_default", "pg_global").contains(name))
             throw ObjectNames.missing(SqlState.UNDEFINED_OBJECT, "tablespace", name);
         return holdsOnBuiltIn(0, wanted(SqlPrivilege.CREATE.bit()));
+    }
+
+    /// For a kind of object that cannot be created.
+    private @Nullable Boolean onNothing(String noun) {
+        if (a.value(objectIndex) instanceof String name)
+            throw ObjectNames.missing(SqlState.UNDEFINED_OBJECT, noun, name);
+        return null;
     }
 
     private boolean hasRole() {

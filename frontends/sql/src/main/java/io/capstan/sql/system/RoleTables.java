@@ -13,10 +13,18 @@ import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 import io.capstan.core.access.Role;
 import io.capstan.sql.access.RoleDefinitions;
 import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.access.Securable;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.DefaultPrivileges;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.RowPolicy;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -26,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// The tables of `pg_catalog` about roles.
 final class RoleTables {
     private static final int PG_AUTHID = 1260;
+    private static final int PG_DEFAULT_ACL = 826;
 
     /// `role` is the stored name.
     private record Row(RoleGraph graph, String role, @Nullable List<String> settings) {
@@ -81,6 +90,9 @@ final class RoleTables {
         }
     }
 
+    /// `type` is `o` for an owner, `a` for a privilege and `r` for a policy.
+    private record Use(int table, int oid, int column, String role, char type) {}
+
     private record Membership(String member, String role, boolean isAdmin) {}
 
     private RoleTables() {}
@@ -94,7 +106,8 @@ final class RoleTables {
                 pgGroup(),
                 pgAuthMembers(),
                 pgDefaultAcl(),
-                pgShdescription());
+                pgShdescription(),
+                pgShdepend());
     }
 
     /// The stored name.
@@ -230,7 +243,7 @@ final class RoleTables {
     private static SystemTable<?> pgDefaultAcl() {
         return inPgCatalog(
                         "pg_default_acl",
-                        826,
+                        PG_DEFAULT_ACL,
                         objects -> objects.catalog().objects(DefaultPrivileges.class).stream())
                 .column("oid", OID, DefaultPrivileges::oid)
                 .column("defaclrole", OID, row -> RoleGraph.oid(row.role()))
@@ -242,6 +255,72 @@ final class RoleTables {
                         (objects, row) ->
                                 AclText.array(row.items(), objects.session().access().roles()))
                 .build();
+    }
+
+    /// Only for the session's database.
+    private static SystemTable<?> pgShdepend() {
+        return inPgCatalog(
+                        "pg_shdepend",
+                        1214,
+                        objects ->
+                                objects.catalog().objects().stream()
+                                        .flatMap(object -> uses(objects, object))
+                                        .filter(use ->
+                                                !use.role().isEmpty()
+                                                        && RoleGraph.oid(use.role())
+                                                                >= SqlCatalog.FIRST_USER_OID)
+                                        .distinct())
+                .lookup(
+                        "dbid",
+                        OID,
+                        (objects, _) -> ServerTables.databaseOid(objects.session().database()))
+                .column("classid", OID, Use::table)
+                .column("objid", OID, Use::oid)
+                .column("objsubid", INT4, Use::column)
+                .constant("refclassid", OID, PG_AUTHID)
+                .column("refobjid", OID, use -> RoleGraph.oid(use.role()))
+                .column("deptype", CHAR, Use::type)
+                .build();
+    }
+
+    private static Stream<Use> uses(CatalogObjects objects, SchemaObject object) {
+        return switch (object) {
+            case RowPolicy policy ->
+                    policy.roles().stream()
+                            .map(role ->
+                                    new Use(
+                                            policy.kind().systemTableOid(),
+                                            policy.oid(),
+                                            0,
+                                            role,
+                                            'r'));
+            case DefaultPrivileges defaults ->
+                    uses(
+                            new Use(PG_DEFAULT_ACL, defaults.oid(), 0, defaults.role(), 'o'),
+                            defaults.items());
+            case AccessList list ->
+                    uses(
+                                    new Use(
+                                            objects.systemTableOf(
+                                                    new ObjectComment(0, list.parentOid(), 0, "")),
+                                            list.parentOid(),
+                                            list.parentColumn(),
+                                            Securable.ownerOf(objects.catalog(), list.parentOid()),
+                                            'o'),
+                                    Objects.requireNonNullElse(list.items(), List.of()))
+                            .filter(use -> use.column() == 0 || use.type() != 'o');
+            default -> Stream.empty();
+        };
+    }
+
+    private static Stream<Use> uses(Use owner, List<AclItem> items) {
+        return Stream.concat(
+                Stream.of(owner),
+                items.stream()
+                        .flatMap(item -> Stream.of(item.grantee(), item.grantor()))
+                        .filter(role -> !role.equals(owner.role()))
+                        .map(role ->
+                                new Use(owner.table(), owner.oid(), owner.column(), role, 'a')));
     }
 
     private static SystemTable<?> pgShdescription() {

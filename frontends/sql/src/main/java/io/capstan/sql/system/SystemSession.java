@@ -77,6 +77,11 @@ public interface SystemSession extends TypeContext {
 
     SessionAccess access();
 
+    @Override
+    default String aclItem(String text) {
+        return AclText.normalize(text, access());
+    }
+
     boolean isSecure();
 
     String database();

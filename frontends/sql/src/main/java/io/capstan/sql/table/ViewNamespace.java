@@ -34,9 +34,14 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
                 .or(() -> names.relation(schema, name));
     }
 
+    /// Today's owner and privileges do not vouch for a query that the view had earlier.
     @Override
     public int viewOid() {
-        return view.oid();
+        return names.planning()
+                        .map(session -> session.hasQuery(view.oid(), view.sql()))
+                        .orElse(true)
+                ? view.oid()
+                : 0;
     }
 
     @Override

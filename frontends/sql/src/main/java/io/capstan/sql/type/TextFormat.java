@@ -92,7 +92,8 @@ public final class TextFormat {
             case NUMERIC -> Numerics.parse(text);
             case FLOAT4 -> Floats.parseFloat(text);
             case FLOAT8 -> Floats.parseDouble(text);
-            case TEXT, CITEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, REFCURSOR, UNKNOWN -> text;
+            case ACLITEM -> context.aclItem(text);
+            case TEXT, CITEXT, VARCHAR, BPCHAR, PG_NODE_TREE, REFCURSOR, UNKNOWN -> text;
             case NAME -> Texts.truncateToName(text);
             case CHAR -> SingleBytes.parse(text);
             case VOID -> "";

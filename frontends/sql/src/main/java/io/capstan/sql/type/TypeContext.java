@@ -60,6 +60,11 @@ public interface TypeContext {
     /// Throws unless the value meets the constraints of the domain, and of those below it.
     default void checkDomain(SqlType domain, @Nullable Object value) {}
 
+    /// The usual text of an `aclitem`. Throws if it is malformed, or names no role.
+    default String aclItem(String text) {
+        return text;
+    }
+
     /// Throws if the statement was cancelled or has passed its deadline.
     void checkInterrupt();
 

@@ -49,8 +49,8 @@ abstract class SqlAccessCases {
                 """
                 create role viewers;
                 create user shop password 'first' in role viewers;
-                grant read on shown to viewers;
-                grant write on inbox to shop;
+                set capstan.grant_by_name = on; grant select on shown to viewers; reset capstan.grant_by_name;
+                grant insert, update, delete on inbox to shop;
                 grant administer on schema own, spare to shop\
                 """);
         app = connect("shop", "first");
@@ -372,6 +372,22 @@ abstract class SqlAccessCases {
         run(admin, "create view own.lent as select ''::text as note");
         run(app, "create or replace view own.lent as select note from hidden");
         assertFails("42501", () -> run(app, "table own.lent"));
+    }
+
+    @Test
+    void aGrantOnATableNeedsNoOtherUntilItsSchemaOrSequenceHasOne() throws SQLException {
+        run(
+                admin,
+                """
+                create schema old; create table old.lines (id serial); grant all on old.lines to shop;
+                create function old.inner_work() returns int return 1\
+                """);
+        assertThat(run(app, "insert into old.lines default values returning id")).isEqualTo("1");
+        assertFails("42501", () -> run(app, "select old.inner_work()"));
+        run(admin, "revoke all on sequence old.lines_id_seq from shop");
+        assertFails("42501", () -> run(app, "insert into old.lines default values"));
+        run(admin, "revoke all on schema old from shop");
+        assertFails("42501", () -> run(app, "table old.lines"));
     }
 
     @Test

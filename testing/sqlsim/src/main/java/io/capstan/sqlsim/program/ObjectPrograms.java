@@ -12,6 +12,8 @@ public final class ObjectPrograms {
         PARTITION_ATTACHED,
         PARTITION_DETACHED,
         KEYS_SWAPPED,
+        POLICY_CHANGED,
+        POLICY_PASSED,
         TRIGGER_FIRED,
         TRIGGER_UNDONE,
         TRIGGER_REPLACED,
@@ -23,6 +25,7 @@ public final class ObjectPrograms {
     private ObjectPrograms() {}
 
     public static List<Program> all() {
-        return List.of(new Parcels(), new Rankings(), new AuditedPrices(), new Tickets());
+        return List.of(
+                new Parcels(), new Rankings(), new Permits(), new AuditedPrices(), new Tickets());
     }
 }

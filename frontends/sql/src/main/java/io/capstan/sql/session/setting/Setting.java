@@ -39,6 +39,11 @@ public enum Setting implements SettingDefinition {
             "100000",
             SettingType.STAGING_ROWS,
             "The writes from which on a statement stages them at the shards; 0 for never."),
+    GRANT_BY_NAME(
+            "capstan.grant_by_name",
+            "off",
+            BOOLEAN,
+            "Whether GRANT gives grants on the names of tables."),
     PUSHDOWN(
             "capstan.pushdown",
             "on",

@@ -2,6 +2,7 @@ package io.capstan.sql.session.setting;
 
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -44,6 +45,7 @@ public final class Settings {
     private Snapshot current;
     private boolean modesFixed;
     private BooleanSupplier inDefiner = () -> false;
+    private BooleanSupplier isSuperuser;
 
     public Settings(
             OpenSessionRequest request,
@@ -53,6 +55,7 @@ public final class Settings {
         this.activity = activity;
         this.client = client;
         this.roles = roles;
+        this.isSuperuser = () -> roles.isSuperuser(roles.login());
         Map<String, String> values = new TreeMap<>();
         request.settings()
                 .forEach((name, value) -> values.put(canonicalName(name), normalize(name, value)));
@@ -67,7 +70,7 @@ public final class Settings {
     /// Checks the client's parameters, once the session's roles are known, and reports the values.
     public void start() {
         atConnection.session().forEach(this::requireRightToBecome);
-        if (!roles.isSuperuser(roles.login())) chosenByClient.forEach(this::requireRightToSet);
+        chosenByClient.forEach(this::requireRightToSet);
         activity.setApplication(get(Setting.APPLICATION_NAME));
         for (Setting setting : Setting.REPORTED)
             client.parameterChanged(setting.sqlName(), get(setting));
@@ -192,16 +195,18 @@ public final class Settings {
             roles.requireMember(get(Setting.SESSION_AUTHORIZATION), role);
     }
 
-    /// While `running` holds, the session cannot change its role.
-    public void fixRoleWhile(BooleanSupplier running) {
-        inDefiner = running;
+    /// In a SECURITY DEFINER routine its owner's rights count, and the session cannot change its
+    /// role.
+    public void follow(SessionAccess access) {
+        inDefiner = access::isInDefiner;
+        isSuperuser = access::isSuperuser;
     }
 
-    /// Otherwise a user could fill the node's log, or stay out of it.
+    /// Otherwise a user could fill the node's log, stay out of it, or switch off triggers.
     public void requireRightToSet(String name) {
         if ((name.equalsIgnoreCase(Setting.LOG_MIN_DURATION.sqlName())
                         || name.equalsIgnoreCase(Setting.REPLICATION_ROLE.sqlName()))
-                && !roles.isSuperuser(parsed().user()))
+                && !isSuperuser.getAsBoolean())
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied to set parameter \"%s\"",

@@ -96,7 +96,7 @@ final class CatalogDifference {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
             ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
             if (table.equals(old)
-                    && !AccessList.isNarrowed(before, edited, table.oid())
+                    && !AccessList.isNarrowedForWriters(before, edited, table)
                     && before.childrenConcerningWriters(table.oid())
                             .equals(edited.childrenConcerningWriters(table.oid()))
                     && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))

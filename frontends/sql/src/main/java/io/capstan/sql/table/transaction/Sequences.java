@@ -69,6 +69,11 @@ public final class Sequences {
                 sequence.name());
     }
 
+    /// That of [#lastValue].
+    public int lastUsedOid() {
+        return lastUsedOid;
+    }
+
     public long lastValue() {
         Long value = currentValues.get(lastUsedOid);
         if (value != null) return value;
