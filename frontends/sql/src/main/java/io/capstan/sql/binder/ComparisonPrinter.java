@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.binder.PrintedExpression.Shape;
+import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.type.SqlType;
@@ -15,9 +16,19 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
         return queries.names.functions().operator(operator, left, right).argumentTypes();
     }
 
+    private String spelling(String operator, SqlType left, SqlType right) {
+        ResolvedCall call = queries.names.functions().operator(operator, left, right);
+        return call.extensionPrefix().isEmpty() ? operator : call.operatorSql();
+    }
+
     PrintedExpression binary(String operator, Expr left, Expr right) {
         if (!(left instanceof Expr.Row first))
-            return infix(Shape.OPERATOR, operator, operator, left, right);
+            return infix(
+                    Shape.OPERATOR,
+                    spelling(operator, expressions.type(left), expressions.type(right)),
+                    operator,
+                    left,
+                    right);
         if (!(right instanceof Expr.Row second))
             return join(Shape.OPERATOR, operator, expressions.of(left), expressions.of(right));
         if (first.fields().size() != second.fields().size()) throw QueryMeaning.unprintable(left);
@@ -129,7 +140,7 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
             tests.add(
                     quantified(
                             expressions.converted(left, types.getFirst()),
-                            operator,
+                            spelling(operator, types.getFirst(), types.getLast()),
                             list.negated(),
                             types.getLast().is(element)
                                     ? array
@@ -159,7 +170,7 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
                         array.isUnknown() ? array : array.element());
         return quantified(
                 expressions.converted(any.left(), types.getFirst()),
-                any.operator(),
+                spelling(any.operator(), types.getFirst(), types.getLast()),
                 any.all(),
                 expressions.converted(any.array(), types.getLast().array()));
     }

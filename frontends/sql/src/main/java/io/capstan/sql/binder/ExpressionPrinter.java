@@ -12,6 +12,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -330,6 +331,7 @@ final class ExpressionPrinter {
         SqlType from =
                 meaning.values.containsKey(cast.operand()) ? type(cast.operand()) : SqlType.UNKNOWN;
         if (!from.is(type)
+                || !Objects.equals(from.domain(), type.domain())
                 || (from.typmod() != type.typmod()
                         && !(cast.operand() instanceof Expr.DecimalLiteral)))
             return cast(of(cast.operand()), from, type);

@@ -23,6 +23,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,7 +108,12 @@ record FunctionBinder(ExpressionBinder binder) {
                         ? binder.operands(NamedArguments.inOrder(call))
                         : routines.operands();
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
-        String schema = call.name().schema();
+        // Dumps name the functions of citext in the schema of their extension.
+        boolean ofCitext =
+                candidates.isEmpty()
+                        && operands.stream()
+                                .anyMatch(operand -> operand.type().kind() == TypeKind.CITEXT);
+        String schema = ofCitext ? null : call.name().schema();
         String name =
                 schema == null
                                 || FUNCTION_SCHEMAS.contains(schema)

@@ -164,11 +164,11 @@ record Collations(SchemaEdit edit) {
         QualifiedName collation = element.collation();
         if (collation == null) return plain;
         var collated = new Expr.Collate(plain, collation, SqlException.NO_POSITION);
-        return Collation.areAlike(
-                        expressions.scope().value(plain, clause).type(),
-                        expressions.scope().value(collated, clause).type())
-                ? plain
-                : collated;
+        if (Collation.areAlike(
+                expressions.scope().value(plain, clause).type(),
+                expressions.scope().value(collated, clause).type())) return plain;
+        expressions.requireNewFormats();
+        return collated;
     }
 
     /// Until the cluster can store collations, a column forgets one that changes no order.

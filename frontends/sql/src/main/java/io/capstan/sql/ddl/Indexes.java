@@ -161,6 +161,8 @@ record Indexes(SchemaEdit edit) {
 
     static String label(Expr key) {
         if (key instanceof Expr.ColumnRef column) return column.name();
+        if (key instanceof Expr.Collate collate) return label(collate.operand());
+        if (key instanceof Expr.FieldAccess(_, String field, _) && field != null) return field;
         return key instanceof Expr.FunctionCall call ? call.name().name() : "expr";
     }
 }

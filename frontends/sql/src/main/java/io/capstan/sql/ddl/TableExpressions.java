@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
@@ -39,6 +40,11 @@ final class TableExpressions {
 
     RowScope scope() {
         return scope;
+    }
+
+    /// For an expression that an older node could not bind.
+    void requireNewFormats() {
+        edit.database().store().require(Feature.SQL_OBJECTS, "a key with this collation");
     }
 
     /// Ends the binding, so that the expressions can be evaluated.

@@ -102,6 +102,13 @@ public record ArrayComparison(
 
     @Override
     public String sql() {
-        return "(" + left.sql() + " " + attributes() + " (" + array.sql() + "))";
+        return "("
+                + left.sql()
+                + " "
+                + operator.operatorSql()
+                + (all ? " ALL" : " ANY")
+                + " ("
+                + array.sql()
+                + "))";
     }
 }

@@ -72,7 +72,7 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
             case OPERATOR ->
                     "("
                             + (operands.size() == 1 ? name + " " : "")
-                            + Expressions.sql(operands, " " + name + " ")
+                            + Expressions.sql(operands, " " + function.operatorSql() + " ")
                             + ")";
             case KEYWORD -> name.toUpperCase(Locale.ROOT);
         };

@@ -7,6 +7,8 @@ import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.UserType;
 import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
@@ -56,10 +58,33 @@ public record ResolvedCall(
     /// The call as SQL, with the SQL of its arguments.
     public String sql(List<String> arguments) {
         if (!(definition.body() instanceof UserRoutine.Body body))
-            return Identifiers.quote(name()) + "(" + String.join(", ", arguments) + ")";
+            return extensionPrefix()
+                    + Identifiers.quote(name())
+                    + "("
+                    + String.join(", ", arguments)
+                    + ")";
         List<String> written = new ArrayList<>(arguments);
         if (body.identity().isVariadic()) written.add("VARIADIC " + written.removeLast());
         return body.identity().sqlName() + "(" + String.join(", ", written) + ")";
+    }
+
+    /// The symbol of an operator, as stored text has it.
+    public String operatorSql() {
+        String prefix = extensionPrefix();
+        return prefix.isEmpty() ? name() : "OPERATOR(" + prefix + name() + ")";
+    }
+
+    /// In PostgreSQL the functions of `citext` are in its schema. A dump that left the schema out
+    /// would silently get those of `text`.
+    public String extensionPrefix() {
+        UserType type = argumentTypes.isEmpty() ? null : argumentTypes.getFirst().definition();
+        boolean ofCitext =
+                type != null
+                        && !(definition.body() instanceof UserRoutine.Body)
+                        && definition.signature().parameter(0)
+                                instanceof DeclaredType.Concrete(SqlType declared)
+                        && declared.kind() == TypeKind.CITEXT;
+        return type != null && ofCitext ? type.identity().schema() + "." : "";
     }
 
     /// The `=` and `<` of geometric values compare sizes, so plans must not hash or order by them.

@@ -164,12 +164,10 @@ final class ExpressionGrammar {
         if (!in.acceptPhrase("operator", "(")) {
             return in.next().value();
         }
+        // All operators are built in, also those that PostgreSQL has in an extension's schema.
         while (in.current().isName()) {
-            String schema = in.next().value();
+            in.next();
             in.expect(".");
-            if (!schema.equals("pg_catalog")) {
-                throw in.unsupported("an operator outside pg_catalog");
-            }
         }
         boolean isOperator =
                 !in.at(Token.Kind.WORD) && !in.at("::") && Precedence.ahead(in) != Precedence.NONE;

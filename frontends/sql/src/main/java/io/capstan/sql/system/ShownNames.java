@@ -2,6 +2,7 @@ package io.capstan.sql.system;
 
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
+import io.capstan.sql.parser.TypeText;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// `public`.
 record ShownNames(CatalogObjects objects) {
     String in(String stored) {
-        return StoredNames.replace(stored, this::name);
+        return TypeText.withShortOperators(
+                StoredNames.replace(stored, this::name),
+                schema -> objects.session().searchPath().contains(schema));
     }
 
     /// The relations that the expression names in constants, as in `nextval('ids'::regclass)`.

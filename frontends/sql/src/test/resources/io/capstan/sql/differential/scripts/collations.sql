@@ -86,3 +86,12 @@ select typname, typtype, typcategory, typnamespace::regnamespace, typcollation f
 drop type citext;
 drop extension citext;
 drop extension citext cascade;
+create extension citext;
+create table inbox (address citext check (address like '%@%' and address in ('a@b', 'c@d') and public.strpos(address, 'X') = 0));
+insert into inbox values ('A@B');
+create view known as select max(address) from inbox where address operator(public.=) 'a@b' and address not in ('x', 'y');
+select * from known;
+select pg_get_viewdef('known');
+set search_path = '';
+select pg_get_viewdef('public.known') ~ 'OPERATOR.public.=.*OPERATOR.public.<>';
+select pg_get_constraintdef(oid) from pg_constraint where conname = 'inbox_address_check';
