@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_conda python=3.12 apache-airflow-core=3.1 apache-airflow-providers-standard psycopg psycopg2 asyncpg
+from_conda apache-airflow=3.1 'sqlalchemy<2.1' psycopg2 asyncpg
 begin_database
 export AIRFLOW_HOME=$work AIRFLOW__DATABASE__SQL_ALCHEMY_CONN=$url AIRFLOW__CORE__LOAD_EXAMPLES=false
 mkdir dags
