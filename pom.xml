@@ -66,6 +66,7 @@
     <jackson.version>3.2.4</jackson.version>
     <icu.version>72.1</icu.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <lucene.version>9.12.3</lucene.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

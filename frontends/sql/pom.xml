@@ -15,6 +15,8 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
     <!-- Indexes store its sort keys, so another version is another stored format. -->
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
+    <!-- Only for its Snowball stemmers and stop words, which need nothing else of Lucene. -->
+    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><scope>test</scope></dependency>
   </dependencies>

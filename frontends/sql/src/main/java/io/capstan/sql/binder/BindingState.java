@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What all parts of one statement share while it is bound.
@@ -318,7 +319,9 @@ final class BindingState {
     }
 
     List<Integer> usedObjects() {
-        return List.copyOf(usedObjects);
+        return Stream.concat(usedObjects.stream(), typeUses.namedObjects().stream())
+                .distinct()
+                .toList();
     }
 
     void useVariables(Variables visible, Scope root) {

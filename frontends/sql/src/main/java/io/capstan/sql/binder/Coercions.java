@@ -236,6 +236,15 @@ record Coercions(
         if (!(literal.value() instanceof String text)) {
             return new Constant(null, type);
         }
+        if (SearchLiterals.serves(type)) {
+            var name =
+                    new Constant(
+                            new SearchLiterals(namespace, typeUses).canonical(text, type),
+                            SqlType.UNKNOWN);
+            Cast lookup = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
+            return new CachedExpression(
+                    new Conversion(name, lookup, type, CastContext.IMPLICIT), slots.allocate());
+        }
         Object value = TextFormat.parse(type, text, namespace.typeContext());
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);

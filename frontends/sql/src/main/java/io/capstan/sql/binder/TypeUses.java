@@ -27,6 +27,7 @@ public final class TypeUses {
     private final List<Literal> times = new ArrayList<>();
     private final Map<Integer, SqlType> rows = new TreeMap<>();
     private final Map<QualifiedName, Integer> collations = new LinkedHashMap<>();
+    private final List<Integer> namedObjects = new ArrayList<>();
     private boolean any;
 
     /// How many views enclose what is being bound. Their texts are not the statement's.
@@ -73,6 +74,16 @@ public final class TypeUses {
         return times.stream()
                 .filter(time -> !time.text.matches("(?is).*(now|today|tomorrow|yesterday).*"))
                 .toList();
+    }
+
+    /// A literal that names an object, such as a configuration of text search.
+    void noteNamedObject(int oid) {
+        any = true;
+        if (viewDepth == 0) namedObjects.add(oid);
+    }
+
+    List<Integer> namedObjects() {
+        return namedObjects;
     }
 
     <T> T insideView(Supplier<T> binding) {

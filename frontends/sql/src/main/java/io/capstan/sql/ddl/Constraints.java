@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
@@ -138,7 +139,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
 
     private int newIndexOid(List<Option> options) {
         int oid = edit.newId();
-        new StorageOptions(edit).setOnIndex(oid, options);
+        new StorageOptions(edit).setOnIndex(oid, IndexMethod.BTREE, options);
         return oid;
     }
 

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.IndexElement;
@@ -52,7 +53,8 @@ record ExclusionConstraints(SchemaEdit edit, TableDefinition table) {
                                     element.descending(),
                                     element.nullsFirst()),
                             table,
-                            expressions));
+                            expressions,
+                            new IndexMethods(edit, IndexMethod.BTREE)));
         }
         SourceExpr where = exclude.where();
         StoredExpression predicate =

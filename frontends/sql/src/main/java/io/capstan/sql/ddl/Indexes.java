@@ -14,7 +14,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.IndexElement;
-import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
@@ -26,13 +25,8 @@ import java.util.stream.Stream;
 record Indexes(SchemaEdit edit) {
     private static final int MAX_PARTS = 32;
 
-    /// These order text by bytes, as the C collation does anyway.
-    private static final List<String> OPERATOR_CLASSES =
-            List.of("text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops");
-
     /// Empty if IF NOT EXISTS has found the name.
     Optional<SqlCatalog.TableIndex> create(Ddl.CreateIndex create) {
-        refuseUnsupported(create);
         TableDefinition table = edit.requireStored(create.table());
         edit.requireUnused(table, "CREATE INDEX");
         if (create.table().only()) edit.leaveChildrenOf(table.oid());
@@ -42,10 +36,11 @@ record Indexes(SchemaEdit edit) {
                     "cannot create index on partitioned table \"%s\" concurrently",
                     table.name());
         requirePartCount(create.elements().size());
+        IndexMethods methods = IndexMethods.of(edit, create);
         var expressions = new TableExpressions(edit, table);
         List<IndexDefinition.Part> parts =
                 create.elements().stream()
-                        .map(element -> part(element, table, expressions))
+                        .map(element -> part(element, table, expressions, methods))
                         .toList();
         SourceExpr where = create.where();
         StoredExpression predicate =
@@ -63,7 +58,7 @@ record Indexes(SchemaEdit edit) {
         if (!edit.claimName(table.schemaOid(), name, create.ifNotExists())) return Optional.empty();
         var kind = create.unique() ? IndexDefinition.Kind.UNIQUE : IndexDefinition.Kind.PLAIN;
         int oid = edit.newId();
-        new StorageOptions(edit).setOnIndex(oid, create.options());
+        new StorageOptions(edit).setOnIndex(oid, methods.method(), create.options());
         var index =
                 new IndexDefinition(
                         oid,
@@ -105,17 +100,12 @@ record Indexes(SchemaEdit edit) {
             throw SqlException.unsupported("an index on type " + type.displayName());
     }
 
-    private static void refuseUnsupported(Ddl.CreateIndex create) {
-        if (!create.method().equals("btree"))
-            throw SqlException.unsupported("index method \"" + create.method() + "\"");
-    }
-
     static IndexDefinition.Part part(
-            IndexElement element, TableDefinition table, TableExpressions expressions) {
-
-        QualifiedName operatorClass = element.operatorClass();
-        if (operatorClass != null && !OPERATOR_CLASSES.contains(operatorClass.name()))
-            throw SqlException.unsupported("operator class \"" + operatorClass + "\"");
+            IndexElement element,
+            TableDefinition table,
+            TableExpressions expressions,
+            IndexMethods methods) {
+        String className = element.operatorClass() == null ? null : element.operatorClass().name();
         String name = element.column();
         Expr collated = Collations.keyOf(element, expressions, Clause.INDEX_EXPRESSION);
         if (name == null || collated instanceof Expr.Collate) {
@@ -123,9 +113,12 @@ record Indexes(SchemaEdit edit) {
                     immutable(
                             expressions.scope().value(collated, Clause.INDEX_EXPRESSION),
                             "expression");
-            requireIndexable(key.type());
             return new IndexDefinition.Part(
-                    0, expressions.store(key), element.descending(), element.nullsFirst());
+                    0,
+                    expressions.store(key),
+                    element.descending(),
+                    element.nullsFirst(),
+                    methods.operatorClass(key.type(), className));
         }
         TableColumn column =
                 table.column(name)
@@ -134,9 +127,12 @@ record Indexes(SchemaEdit edit) {
                                         SqlState.UNDEFINED_COLUMN,
                                         "column \"%s\" does not exist",
                                         name));
-        requireIndexable(column.type());
         return new IndexDefinition.Part(
-                column.number(), null, element.descending(), element.nullsFirst());
+                column.number(),
+                null,
+                element.descending(),
+                element.nullsFirst(),
+                methods.operatorClass(column.type(), className));
     }
 
     static RowExpression immutable(RowExpression expression, String role) {

@@ -11,6 +11,7 @@ import io.capstan.sql.syntax.PolicyDdl;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.TuningDdl;
 import io.capstan.sql.syntax.TypeDdl;
+import io.capstan.sql.syntax.SearchDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
 final class OpenStatements {
@@ -40,6 +41,7 @@ final class OpenStatements {
             case AccessDdl access -> new Owners(edit).run(access);
 
             // Text search
+            case SearchDdl search -> new SearchDefinitions(edit).run(search);
 
             // Others
             case ObjectDdl generic -> new ObjectChanges(edit).run(generic);

@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -96,8 +97,19 @@ record StorageOption(String name, Type type, long min, long max) {
         new StorageOption(name, Type.REAL, -1, Long.MAX_VALUE).check(value);
     }
 
-    static void checkForIndex(String name, String value) {
-        find(OF_INDEXES, name).orElseThrow(() -> unknown(name)).check(value);
+    static void checkForIndex(IndexMethod method, String name, String value) {
+        List<StorageOption> known =
+                switch (method) {
+                    case BTREE -> OF_INDEXES;
+                    case HASH, SPGIST -> List.of(FILLFACTOR);
+                    case GIST ->
+                            List.of(FILLFACTOR, new StorageOption("buffering", Type.SWITCH, 0, 0));
+                    case GIN ->
+                            List.of(flag("fastupdate"), integer("gin_pending_list_limit", 64, ANY));
+                    case BRIN ->
+                            List.of(flag("autosummarize"), integer("pages_per_range", 1, 131_072));
+                };
+        find(known, name).orElseThrow(() -> unknown(name)).check(value);
     }
 
     static void checkForView(String name, String value) {

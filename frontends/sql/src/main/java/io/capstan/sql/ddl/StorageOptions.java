@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
@@ -43,9 +44,10 @@ record StorageOptions(SchemaEdit edit) {
         replace(oid, kept, kept);
     }
 
-    void setOnIndex(int oid, List<Option> written) {
+    void setOnIndex(int oid, IndexMethod method, List<Option> written) {
         requireDistinct(written);
-        written.forEach(option -> StorageOption.checkForIndex(option.name(), value(option)));
+        written.forEach(
+                option -> StorageOption.checkForIndex(method, option.name(), value(option)));
         replace(oid, written, written);
     }
 

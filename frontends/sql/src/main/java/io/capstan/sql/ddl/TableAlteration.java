@@ -84,7 +84,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         int oid = found.get().index().oid();
         for (AlterAction action : alter.actions()) {
             if (action instanceof AlterAction.SetOptions set)
-                new StorageOptions(edit).setOnIndex(oid, set.options());
+                new StorageOptions(edit)
+                        .setOnIndex(oid, found.get().index().method(), set.options());
             else if (action instanceof AlterAction.ResetOptions reset)
                 new StorageOptions(edit).reset(oid, reset.options());
             else if (action instanceof AlterAction.Attach attach && attach.bound() == null)

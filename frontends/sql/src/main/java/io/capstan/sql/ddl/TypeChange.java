@@ -33,14 +33,12 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
     void run(SqlType type, @Nullable Expr using) {
         refuseDependents();
         NewColumns.requireStorable(column.name(), type);
-        if (table.allIndexes().stream()
-                .anyMatch(index -> index.columns().contains(column.number())))
-            Indexes.requireIndexable(type);
+        TableDefinition indexed = IndexMethods.afterTypeChange(edit, table, column.withType(type));
         StorageUpdate.ValueSource conversion = using == null ? cast(type) : evaluation(using, type);
         boolean keepsRows = using == null && keepsValues(type) && !isUsedInExpression();
         TableColumn changed =
                 column.withType(type).withMissingValue(keepsRows ? column.missingValue() : null);
-        edit.put(table.with(changed));
+        edit.put(indexed.with(changed));
         adaptDefault(changed);
         rebindExpressions();
         requireMatchingForeignKeys();

@@ -1,6 +1,7 @@
 package io.capstan.sql.execution;
 
 import io.capstan.core.port.RowProgramRunner;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.NodeMemory;
@@ -56,6 +57,11 @@ final class ShardContext implements StatementContext, FunctionContext {
 
     @Override
     public void require(Need need) {
+        throw noSession();
+    }
+
+    @Override
+    public void notice(Notice notice) {
         throw noSession();
     }
 

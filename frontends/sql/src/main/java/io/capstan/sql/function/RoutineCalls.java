@@ -1,8 +1,10 @@
 package io.capstan.sql.function;
 
 import io.capstan.sql.type.RecordValue;
+import io.capstan.sql.type.SqlType;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the functions that users have defined. The statements in them run inside the session's
@@ -19,6 +21,10 @@ public interface RoutineCalls {
     /// Every [#callTrigger] must be among such `calls`. What the functions insert may be written
     /// only at their end.
     void callTriggers(Runnable calls);
+
+    /// Runs a read-only query that a built-in function got as text. Returns the types of its
+    /// columns.
+    List<SqlType> query(String sql, Consumer<@Nullable Object[]> rows);
 
     /// Compiles a new routine, if `check_function_bodies` allows. Returns the oids of the objects
     /// that a standard body uses.

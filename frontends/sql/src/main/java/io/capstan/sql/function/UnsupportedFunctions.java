@@ -7,13 +7,7 @@ import java.util.regex.Pattern;
 /// unsupported, so that nobody looks for a spelling mistake.
 final class UnsupportedFunctions {
     private static final Pattern NAMES =
-            Pattern.compile(
-                    String.join(
-                            "|",
-                            "\\w*to_ts(vector|query)|ts_\\w+|setweight",
-                            "xml\\w+|xpath\\w*",
-                            "lo_\\w+",
-                            "to_ascii"));
+            Pattern.compile(String.join("|", "xml\\w+|xpath\\w*", "lo_\\w+", "to_ascii"));
 
     private UnsupportedFunctions() {}
 

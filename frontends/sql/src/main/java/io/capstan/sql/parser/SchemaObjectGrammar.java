@@ -36,6 +36,7 @@ final class SchemaObjectGrammar {
             case "policy" -> orReplace ? null : PolicyGrammar.create(in);
 
             // Text search
+            case "text" -> orReplace ? null : SearchGrammar.create(in);
 
             // Others
             default -> null;
@@ -82,6 +83,8 @@ final class SchemaObjectGrammar {
                     case POLICY -> PolicyGrammar.alter(in, name);
 
                     // Text search
+                    case TEXT_SEARCH_CONFIGURATION -> SearchGrammar.alterConfiguration(in, name);
+                    case TEXT_SEARCH_DICTIONARY -> SearchGrammar.alterDictionary(in, name);
 
                     // Others
                     default -> null;

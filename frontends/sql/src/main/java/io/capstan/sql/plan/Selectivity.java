@@ -93,6 +93,7 @@ record Selectivity(Estimator estimator, TrialEvaluation trial, BitSet own) {
     private static double guess(Call call) {
         String name = call.function().name();
         if (name.equals("<>")) return 1 - RARE;
+        if (List.of("@@", "@>", "?", "?&", "?|").contains(name)) return RARE;
         if (name.startsWith("~")) return PATTERN;
         return name.startsWith("!~") ? 1 - PATTERN : ONE_BOUND;
     }

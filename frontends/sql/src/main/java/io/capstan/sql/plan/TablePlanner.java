@@ -3,6 +3,7 @@ package io.capstan.sql.plan;
 import io.capstan.sql.execution.BatchedScan;
 import io.capstan.sql.execution.HashMatch;
 import io.capstan.sql.execution.IndexScan;
+import io.capstan.sql.execution.InvertedScan;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.TableColumns;
@@ -14,6 +15,7 @@ import io.capstan.sql.relation.TableStatistics;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the ways to read the rows of one table that satisfy some conditions.
@@ -87,6 +89,9 @@ final class TablePlanner {
                             backward.isLookup() ? lookup(backward) : scan(backward, tableRows));
             }
         }
+        Optional<InvertedMatch> inverted = InvertedMatch.of(source, conditions);
+        inverted.ifPresent(match -> candidates.add(search(match, tableRows)));
+        hasCondition |= inverted.isPresent();
         if (!hasCondition || tableRows > SMALL_TABLE_ROWS)
             candidates.addFirst(everything(tableRows));
         return candidates;
@@ -174,6 +179,15 @@ final class TablePlanner {
         return CandidatePlan.of(indexScan(match, match.matched), estimate)
                 .withOrder(match.provides(goal.order()), match.order())
                 .filter(without(match.matched), estimate);
+    }
+
+    private CandidatePlan search(InvertedMatch match, double tableRows) {
+        double share = planner.selectivity(source.slots()).of(match.matched());
+        Estimate estimate =
+                match.estimate(tableRows, share, rows, width)
+                        .plus(planner.penalty("enable_bitmapscan"));
+        var scan = new InvertedScan(table, match.probe(), Conjunct.expressions(match.matched()));
+        return CandidatePlan.of(scan, estimate).filter(without(match.matched()), estimate);
     }
 
     private IndexScan indexScan(IndexMatch match, List<Conjunct> tested) {

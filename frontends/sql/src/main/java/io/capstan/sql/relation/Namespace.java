@@ -7,6 +7,7 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -73,4 +74,13 @@ public interface Namespace {
 
     /// Used to check literals such as `'t'::regclass` while a statement is bound.
     TypeContext typeContext();
+
+    /// An object of the catalog, with its schema.
+    record NamedObject(int oid, String schema, String name) {}
+
+    /// What a `regconfig` or `regdictionary` of this name is, unless it is built in.
+    default Optional<NamedObject> searchObject(
+            TypeKind kind, @Nullable String schema, String name) {
+        return Optional.empty();
+    }
 }

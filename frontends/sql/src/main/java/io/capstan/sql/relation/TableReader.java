@@ -28,6 +28,12 @@ public interface TableReader {
     /// The same, for a caller with a program. Only that of a primary index is used.
     ScanPages pages(Index index, List<IndexRange> ranges, BitSet columns, int expectedRows);
 
+    /// The rows that the entries of inverted indexes point to. Null if they are so many that a scan
+    /// is better.
+    default @Nullable RowCursor search(TokenQuery query, BitSet columns, Runnable checkInterrupt) {
+        return null;
+    }
+
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
 

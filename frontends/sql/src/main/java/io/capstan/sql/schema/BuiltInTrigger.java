@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 
 /// The trigger functions that need no CREATE FUNCTION, with PostgreSQL's oids.
 public enum BuiltInTrigger {
-    SUPPRESS_REDUNDANT_UPDATES_TRIGGER(1291);
+    SUPPRESS_REDUNDANT_UPDATES_TRIGGER(1291),
+    TSVECTOR_UPDATE_TRIGGER(3752),
+    TSVECTOR_UPDATE_TRIGGER_COLUMN(3753);
 
     private final int oid;
 

@@ -6,18 +6,22 @@ import java.util.stream.Stream;
 
 /// The extensions that CREATE EXTENSION accepts, because what they offer is built in.
 public enum Extension {
+    BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN", ""),
+    BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST", ""),
     CITEXT("citext", "1.6", "data type for case-insensitive character strings", "citext"),
     PG_STAT_STATEMENTS(
             "pg_stat_statements",
             "1.10",
             "track planning and execution statistics of all SQL statements executed",
             "pg_stat_statements pg_stat_statements_reset"),
-    PGCRYPTO(
-            "pgcrypto",
-            "1.3",
-            "cryptographic functions",
-            "crypt digest gen_random_bytes gen_salt hmac"),
+    PG_TRGM(
+            "pg_trgm",
+            "1.6",
+            "text similarity measurement and index searching based on trigrams",
+            "similarity word_similarity strict_word_similarity show_trgm show_limit set_limit"),
+    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", "crypt digest gen_random_bytes gen_salt hmac"),
     PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", ""),
+    UNACCENT("unaccent", "1.1", "text search dictionary that removes accents", "unaccent"),
     UUID_OSSP(
             "uuid-ossp",
             "1.1",

@@ -57,9 +57,22 @@ public record IndexDefinition(
             int column,
             @Nullable StoredExpression expression,
             boolean descending,
-            boolean nullsFirst) {
+            boolean nullsFirst,
+            OperatorClass operatorClass) {
+        public Part(
+                int column,
+                @Nullable StoredExpression expression,
+                boolean descending,
+                boolean nullsFirst) {
+            this(column, expression, descending, nullsFirst, OperatorClass.ORDERED);
+        }
+
+        public Part with(OperatorClass newClass) {
+            return new Part(column, expression, descending, nullsFirst, newClass);
+        }
+
         public Part withKey(int newColumn, @Nullable StoredExpression newExpression) {
-            return new Part(newColumn, newExpression, descending, nullsFirst);
+            return new Part(newColumn, newExpression, descending, nullsFirst, operatorClass);
         }
 
         public static Part ascending(int column) {
@@ -161,9 +174,13 @@ public record IndexDefinition(
         return kind == Kind.REFERENCING || kind == Kind.REFERENCED;
     }
 
-    /// Whether the key consists of columns, and every row has an entry.
+    public IndexMethod method() {
+        return parts.getFirst().operatorClass().method();
+    }
+
+    /// Whether the key consists of columns, and every row has one entry.
     public boolean isSimple() {
-        return predicate == null && !columns().contains(0);
+        return predicate == null && !columns().contains(0) && !method().isInverted();
     }
 
     /// The column of each part; 0 for an expression.
@@ -219,10 +236,7 @@ public record IndexDefinition(
         List<Part> changed = new ArrayList<>();
         for (Part part : parts) {
             StoredExpression old = part.expression();
-            changed.add(
-                    old == null
-                            ? part
-                            : new Part(0, change.apply(old), part.descending(), part.nullsFirst()));
+            changed.add(old == null ? part : part.withKey(0, change.apply(old)));
         }
         StoredExpression condition = predicate == null ? null : change.apply(predicate);
         return new IndexDefinition(

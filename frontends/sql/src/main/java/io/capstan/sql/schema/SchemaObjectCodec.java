@@ -33,6 +33,8 @@ final class SchemaObjectCodec {
             case DefaultPrivileges.TAG -> DefaultPrivileges.read(oid, in);
 
             // 65 to 79: sessions and text search
+            case SearchDictionary.TAG -> SearchDictionary.read(oid, in);
+            case SearchConfiguration.TAG -> SearchConfiguration.read(oid, in);
 
             // 80 to 99: others
             case InstalledExtension.TAG -> InstalledExtension.read(oid, in);

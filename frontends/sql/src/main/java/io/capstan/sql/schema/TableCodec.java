@@ -85,12 +85,21 @@ final class TableCodec {
 
     static void writePart(WireWriter out, IndexDefinition.Part part) {
         FieldCodec.writeOptional(out.varint(part.column()), part.expression());
-        out.bool(part.descending()).bool(part.nullsFirst());
+        boolean hasClass = !part.operatorClass().equals(OperatorClass.ORDERED);
+        // Without a class, the last byte is a boolean. An earlier release refuses any other.
+        out.bool(part.descending()).u8((hasClass ? 2 : 0) | (part.nullsFirst() ? 1 : 0));
+        if (hasClass) part.operatorClass().write(out);
     }
 
     static IndexDefinition.Part readPart(WireReader in) {
+        int column = in.varintAsInt();
+        StoredExpression expression = FieldCodec.readOptional(in);
+        boolean descending = in.bool();
+        int flags = in.u8();
+        if (flags > 3) throw new MalformedDataException("a part of an index has unknown flags");
+        OperatorClass operatorClass = flags > 1 ? OperatorClass.read(in) : OperatorClass.ORDERED;
         return new IndexDefinition.Part(
-                in.varintAsInt(), FieldCodec.readOptional(in), in.bool(), in.bool());
+                column, expression, descending, (flags & 1) != 0, operatorClass);
     }
 
     static void writeCheck(WireWriter out, CheckConstraint check) {

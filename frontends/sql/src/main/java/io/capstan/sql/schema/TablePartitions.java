@@ -28,6 +28,7 @@ public record TablePartitions(TableDefinition table) {
     /// Empty unless the entries of an index with these parts lie in their rows' partitions.
     public Optional<PartitionFormat> formatOf(List<IndexDefinition.Part> parts) {
         IndexDefinition.Part first = parts.getFirst();
+        if (first.operatorClass().method().isInverted()) return Optional.empty();
         return column().filter(column -> column.number() == first.column() && !first.descending())
                 .flatMap(_ -> format());
     }

@@ -8,6 +8,7 @@ import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.function.builtin.BuiltIns;
 import io.capstan.sql.function.builtin.CitextFunctions;
+import io.capstan.sql.function.search.TextSearchFunctions;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.session.setting.Setting;
@@ -34,6 +35,7 @@ final class SessionFunctions {
                 AdvisoryLockFunctions.register(registry.volatileResult());
                 ActivityFunctions.register(registry.volatileResult());
                 NotificationCommands.register(registry);
+                TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registerSleeps(registry.volatileResult());

@@ -23,6 +23,7 @@ import io.capstan.sql.routine.RoutineLanguages;
 import io.capstan.sql.routine.RoutineSession;
 import io.capstan.sql.routine.Specialization;
 import io.capstan.sql.routine.SqlBody;
+import io.capstan.sql.routine.TextQuery;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RoutineOptions;
 import io.capstan.sql.session.setting.Setting;
@@ -41,6 +42,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +133,19 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                     calls.run();
                     return calls;
                 });
+    }
+
+    @Override
+    public List<SqlType> query(String sql, Consumer<@Nullable Object[]> rows) {
+        beforeCall();
+        StatementResult enclosing = context.state().cursors().suspendRunning();
+        atomicCalls++;
+        try {
+            return new TextQuery(this).run(sql, rows);
+        } finally {
+            atomicCalls--;
+            context.state().cursors().setRunning(enclosing);
+        }
     }
 
     void runBlock(Command.Do block) {

@@ -7,6 +7,7 @@ import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.RoutineTypes;
 import io.capstan.sql.binder.UpdatableView;
 import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
@@ -25,6 +26,7 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.search.SearchSession;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.system.ObjectNames;
@@ -49,7 +51,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The session as functions, casts and system tables see it.
-final class SessionValues implements CursorPositions, FunctionContext, SystemSession {
+final class SessionValues
+        implements CursorPositions, FunctionContext, SearchSession, SystemSession {
     private final SessionContext context;
     private final OpenSessionRequest request;
     private final Environment environment;
@@ -220,6 +223,21 @@ final class SessionValues implements CursorPositions, FunctionContext, SystemSes
     @Override
     public List<SystemSession.Setting> settings() {
         return new SettingCommands(context).all();
+    }
+
+    @Override
+    public Optional<String> setting(String name) {
+        return context.settings().find(name);
+    }
+
+    @Override
+    public void changeSetting(String name, String value) {
+        context.settings().set(name, value, false);
+    }
+
+    @Override
+    public void notice(Notice notice) {
+        context.settings().notice(notice);
     }
 
     @Override

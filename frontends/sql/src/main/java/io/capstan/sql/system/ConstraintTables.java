@@ -77,7 +77,10 @@ final class ConstraintTables {
                 .lookup(
                         "indclass",
                         OIDVECTOR,
-                        (objects, row) -> ofKeyTypes(objects, row, TypeProperties::operatorClass))
+                        (objects, row) ->
+                                IndexClasses.oids(
+                                        row.definition(),
+                                        ofKeyTypes(objects, row, TypeProperties::operatorClass)))
                 .column("indoption", INT2VECTOR, ConstraintTables::orderFlags)
                 .column("indexprs", PG_NODE_TREE, ConstraintTables::keyExpressions)
                 .column("indpred", PG_NODE_TREE, ConstraintTables::predicate)

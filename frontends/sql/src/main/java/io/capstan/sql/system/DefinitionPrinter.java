@@ -27,14 +27,17 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
         String table = pretty ? objects.shortName(index.table()) : index.table().qualifiedName();
         String keys =
                 definition.parts().stream()
-                        .map(part -> key(index, part) + order(part))
+                        .map(part ->
+                                key(index, part) + IndexClasses.clause(objects, part) + order(part))
                         .collect(Collectors.joining(", "));
         return (definition.isDeclaredUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
                 + Identifiers.quote(index.name())
                 + (" ON "
                         + (index.table().definition().isPartitioned() ? "ONLY " : "")
                         + table
-                        + " USING btree ("
+                        + " USING "
+                        + IndexClasses.method(index).sqlName()
+                        + " ("
                         + keys
                         + ")")
                 + optionalColumns(" INCLUDE ", index.table(), index.traits())

@@ -23,12 +23,14 @@ public final class ObjectNames {
 
     /// The name as SQL would write it, or the number if no object has this oid.
     public static String name(SystemSession session, TypeKind kind, long oid) {
+        if (SearchNames.serves(kind)) return SearchNames.name(session, kind, oid);
         return findName(CatalogObjects.of(session), kind, oid)
                 .orElse(oid == 0 ? "-" : Long.toString(oid));
     }
 
     /// The oid of the object with this name, which must exist.
     public static long oid(SystemSession session, TypeKind kind, String text) {
+        if (SearchNames.serves(kind)) return SearchNames.oid(session, kind, text);
         CatalogObjects objects = CatalogObjects.of(session);
         if (kind == TypeKind.REGPROCEDURE) {
             return findOverload(objects, text)

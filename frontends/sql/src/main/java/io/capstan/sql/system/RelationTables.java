@@ -236,7 +236,7 @@ final class RelationTables {
         return switch (relation.kind()) {
             case TABLE, MATERIALIZED_VIEW ->
                     PartitionTables.isPartitioned(relation) ? 0 : Oids.HEAP;
-            case INDEX -> Oids.BTREE;
+            case INDEX -> IndexClasses.method((RelationInfo.Index) relation).oid;
             case VIEW, SEQUENCE, COMPOSITE_TYPE -> 0;
         };
     }

@@ -56,6 +56,7 @@ public final class SystemCatalog {
         all.addAll(StatementViews.all());
 
         // Text search
+        all.addAll(SearchTables.all());
 
         // Others
         all.add(Dependencies.pgDepend());
@@ -90,6 +91,11 @@ public final class SystemCatalog {
         all.add(new AddedRows("pg_constraint", TriggerTables::pgConstraint));
 
         // Tables
+
+        // Text search
+        all.add(new AddedRows("pg_description", SearchTables::initialComments));
+        all.add(new AddedRows("pg_am", IndexClasses::pgAm));
+        all.add(new AddedRows("pg_opclass", IndexClasses::pgOpclass));
 
         // Others
         all.add(new AddedRows("pg_attribute", HiddenColumns::all));

@@ -229,7 +229,8 @@ public final class SystemFunctions {
         add(
                 "shobj_description(oid, name) text",
                 (objects, a) -> RoleTables.comment(objects, a.int8(0), a.text(1)));
-        for (String kind : List.of("statistics_obj", "ts_config", "conversion", "opfamily")) {
+        SearchTables.register(registry);
+        for (String kind : List.of("statistics_obj", "conversion", "opfamily")) {
             add("pg_" + kind + "_is_visible(oid) bool", (_, _) -> Optional.empty());
         }
         add(

@@ -24,6 +24,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
+import io.capstan.sql.search.SearchObjects;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Expr;
@@ -34,6 +35,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -162,6 +164,21 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public Optional<PlanningContext> planning() {
         return builtIns.planning();
+    }
+
+    @Override
+    public Optional<NamedObject> searchObject(TypeKind kind, @Nullable String schema, String name) {
+        return (schema == null ? searchPath : List.of(schema))
+                .stream()
+                        .flatMap(each -> catalog.schema(each).stream())
+                        .flatMap(each ->
+                                SearchObjects.defined(catalog, kind)
+                                        .filter(object ->
+                                                object.schemaOid() == each.oid()
+                                                        && object.name().equals(name))
+                                        .map(object ->
+                                                new NamedObject(object.oid(), each.name(), name)))
+                        .findFirst();
     }
 
     @Override

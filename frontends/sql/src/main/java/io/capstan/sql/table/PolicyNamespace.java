@@ -8,6 +8,7 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,11 @@ public record PolicyNamespace(CatalogNamespace names, int viewOid) implements Na
     @Override
     public FunctionCatalog functions() {
         return names.functions();
+    }
+
+    @Override
+    public Optional<NamedObject> searchObject(TypeKind kind, @Nullable String schema, String name) {
+        return names.searchObject(kind, schema, name);
     }
 
     @Override

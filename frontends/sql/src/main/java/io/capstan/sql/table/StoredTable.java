@@ -9,10 +9,12 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.plan.ComputedIndex;
 import io.capstan.sql.plan.Hierarchy;
+import io.capstan.sql.plan.InvertedIndex;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
@@ -43,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// column, its row id.
 ///
 /// The value of an index entry is the key of its row, without the storage id.
-public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierarchy.Owner {
+public final class StoredTable
+        implements BaseTable, ComputedIndex.Owner, InvertedIndex.Owner, Hierarchy.Owner {
     private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
 
     private final String schema;
@@ -53,6 +56,7 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierar
     private final List<Column> columns = new ArrayList<>();
     private final List<Index> indexes = new ArrayList<>();
     private final List<ComputedIndex> computedIndexes = new ArrayList<>();
+    private final List<InvertedIndex> invertedIndexes = new ArrayList<>();
     private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
     private final BitSet allColumns = new BitSet();
     private final int[] keyPositions;
@@ -170,8 +174,11 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierar
                                             Parser.parseExpression(index.predicate().sql()),
                                             Clause.INDEX_PREDICATE)
                                     .expression();
-            computedIndexes.add(new ComputedIndex(describe(index), keys, predicate));
+            var computed = new ComputedIndex(describe(index), keys, predicate);
             List<SqlType> types = keys.stream().map(Expression::type).toList();
+            if (!index.method().isInverted()) computedIndexes.add(computed);
+            else if (computed.index().ordered())
+                invertedIndexes.add(new InvertedIndex(computed, InvertedPart.of(index, types)));
             keyFormats.put(index.name(), new KeyFormat(index.storageId(), index.parts(), types));
         } catch (SqlException _) {
             // It uses a column that a view does not see, or that a schema change is replacing.
@@ -223,6 +230,11 @@ public final class StoredTable implements BaseTable, ComputedIndex.Owner, Hierar
     @Override
     public List<ComputedIndex> computedIndexes() {
         return Collections.unmodifiableList(computedIndexes);
+    }
+
+    @Override
+    public List<InvertedIndex> invertedIndexes() {
+        return Collections.unmodifiableList(invertedIndexes);
     }
 
     @Override

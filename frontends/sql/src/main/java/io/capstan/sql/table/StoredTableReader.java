@@ -6,6 +6,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.TokenQuery;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
@@ -105,8 +106,28 @@ record StoredTableReader(
     private RowCursor decoded(Index index, List<KvPage.Entry> entries, BitSet columns) {
         if (table.covers(index, columns))
             return new IndexEntries(table, index).rows(entries, columns);
+        return decoded(entries, index.primary(), columns);
+    }
+
+    @Override
+    public @Nullable RowCursor search(TokenQuery query, BitSet columns, Runnable checkInterrupt) {
+        List<Bytes> found =
+                new InvertedSearch(
+                                store,
+                                table.definition().storage().keyspace(),
+                                memory,
+                                checkInterrupt)
+                        .run(query);
+        if (found == null) return null;
+        return decoded(
+                found.stream().map(pointer -> new KvPage.Entry(Bytes.EMPTY, pointer)).toList(),
+                false,
+                columns);
+    }
+
+    private RowCursor decoded(List<KvPage.Entry> entries, boolean areRows, BitSet columns) {
         Deque<KvPage.Entry> page = new ArrayDeque<>(entries);
-        Deque<KvPage.Entry> fetched = index.primary() ? page : new ArrayDeque<>();
+        Deque<KvPage.Entry> fetched = areRows ? page : new ArrayDeque<>();
         return () -> {
             while (fetched.isEmpty()) {
                 if (page.isEmpty()) return null;

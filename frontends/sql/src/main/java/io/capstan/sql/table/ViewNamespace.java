@@ -11,6 +11,7 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,11 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
     @Override
     public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
         return names.routines(schema, name);
+    }
+
+    @Override
+    public Optional<NamedObject> searchObject(TypeKind kind, @Nullable String schema, String name) {
+        return names.searchObject(kind, schema, name);
     }
 
     @Override

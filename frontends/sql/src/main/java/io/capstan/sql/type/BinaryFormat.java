@@ -47,7 +47,17 @@ public final class BinaryFormat {
         return switch (type.kind()) {
             case BOOL -> out.bool((Boolean) value);
             case INT2 -> writeShort(out, ((Long) value).intValue());
-            case INT4, OID, XID, REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
+            case INT4,
+                    OID,
+                    XID,
+                    REGCLASS,
+                    REGTYPE,
+                    REGPROC,
+                    REGPROCEDURE,
+                    REGNAMESPACE,
+                    REGCONFIG,
+                    REGDICTIONARY,
+                    REGROLE ->
                     out.i32(((Long) value).intValue());
             case INT8, TIME, TIMESTAMP, TIMESTAMPTZ -> out.i64((Long) value);
             case DATE -> out.i32(Math.clamp((Long) value, Integer.MIN_VALUE, Integer.MAX_VALUE));
@@ -91,7 +101,16 @@ public final class BinaryFormat {
             case INT2 -> (long) (short) readUnsignedShort(in);
             case INT4 -> (long) in.i32();
             case INT8 -> in.i64();
-            case OID, XID, REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
+            case OID,
+                    XID,
+                    REGCLASS,
+                    REGTYPE,
+                    REGPROC,
+                    REGPROCEDURE,
+                    REGNAMESPACE,
+                    REGCONFIG,
+                    REGDICTIONARY,
+                    REGROLE ->
                     Integer.toUnsignedLong(in.i32());
             case DATE -> toDate(in.i32());
             case TIME -> DateTimes.checkTime(in.i64());

@@ -56,7 +56,14 @@ public final class TextFormat {
             case TIMESTAMPTZ -> context.style().dates().timestamp((Long) value, context.timeZone());
             case INTERVAL -> context.style().intervals().format((Interval) value);
             case JSONB -> JsonText.format((Json) value);
-            case REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
+            case REGCLASS,
+                    REGTYPE,
+                    REGPROC,
+                    REGPROCEDURE,
+                    REGNAMESPACE,
+                    REGCONFIG,
+                    REGDICTIONARY,
+                    REGROLE ->
                     objectName(type.kind(), (Long) value, context);
             case INT2VECTOR, OIDVECTOR -> CompositeText.vector((ArrayValue) value);
             case RECORD -> CompositeText.record((RecordValue) value, context);
@@ -115,7 +122,14 @@ public final class TextFormat {
             case UUID -> parseUuid(text);
             case JSON -> JsonParser.validate(text);
             case JSONB -> JsonParser.parse(text);
-            case REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
+            case REGCLASS,
+                    REGTYPE,
+                    REGPROC,
+                    REGPROCEDURE,
+                    REGNAMESPACE,
+                    REGCONFIG,
+                    REGDICTIONARY,
+                    REGROLE ->
                     objectId(type.kind(), text, context);
             case INT2VECTOR, OIDVECTOR -> parseElements(type.element(), splitVector(text), context);
             case RECORD -> CompositeValues.parse(type, text, context);

@@ -1,5 +1,6 @@
 package io.capstan.sql.type;
 
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.time.ZoneId;
@@ -67,6 +68,9 @@ public interface TypeContext {
 
     /// Throws if the statement was cancelled or has passed its deadline.
     void checkInterrupt();
+
+    /// Tells the client, if there is one.
+    default void notice(Notice notice) {}
 
     /// Announces a value of about this size that is about to be built. Throws if there is no room.
     default void reserveValue(long bytes) {}

@@ -63,6 +63,8 @@ public enum TypeKind {
     CIDR(650, 651, "cidr", -1, 'I', new InetType(true)),
     MACADDR(829, 1040, "macaddr", 6, 'U', new MacAddressType(6)),
     MACADDR8(774, 775, "macaddr8", 8, 'U', new MacAddressType(8)),
+    TSVECTOR(3614, 3643, "tsvector", -1, 'U', new TsVectorType()),
+    TSQUERY(3615, 3645, "tsquery", -1, 'U', new TsQueryType()),
     OID(26, 1028, "oid", 4, 'N', Representation.LONG),
     TID(27, 1010, "tid", 6, 'U', Representation.BYTES),
     XID(28, 1011, "xid", 4, 'U', Representation.LONG),
@@ -71,6 +73,8 @@ public enum TypeKind {
     REGPROC(24, 1008, "regproc", 4, 'N', Representation.LONG),
     REGPROCEDURE(2202, 2207, "regprocedure", 4, 'N', Representation.LONG),
     REGNAMESPACE(4089, 4090, "regnamespace", 4, 'N', Representation.LONG),
+    REGCONFIG(3734, 3735, "regconfig", 4, 'N', Representation.LONG),
+    REGDICTIONARY(3769, 3770, "regdictionary", 4, 'N', Representation.LONG),
     REGROLE(4096, 4097, "regrole", 4, 'N', Representation.LONG),
     INT2VECTOR(22, 0, "int2vector", -1, 'A', Representation.ARRAY),
     OIDVECTOR(30, 0, "oidvector", -1, 'A', Representation.ARRAY),
@@ -173,6 +177,8 @@ public enum TypeKind {
                 || this == REGPROC
                 || this == REGPROCEDURE
                 || this == REGNAMESPACE
+                || this == REGCONFIG
+                || this == REGDICTIONARY
                 || this == REGROLE;
     }
 }

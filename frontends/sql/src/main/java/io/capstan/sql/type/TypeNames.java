@@ -16,9 +16,7 @@ public final class TypeNames {
     /// Types of PostgreSQL that are refused as unsupported rather than unknown.
     private static final Pattern UNSUPPORTED =
             Pattern.compile(
-                    "xml"
-                            + "|tsvector|tsquery|pg_lsn|tid|cid|xid8|refcursor"
-                            + "|reg(oper|operator|config|dictionary|collation)");
+                    "xml" + "|pg_lsn|tid|cid|xid8|refcursor" + "|reg(oper|operator|collation)");
 
     private static final int MAX_SPELLING_LENGTH = 200;
     private static final Pattern MODIFIERS =

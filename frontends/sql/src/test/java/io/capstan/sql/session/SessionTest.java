@@ -135,7 +135,7 @@ class SessionTest {
             strings = {
                 "set xmloption = document",
                 "create temp table u () with (replicas = 5)",
-                "create index on t using gin (n)",
+                "create index on t using brin (n int4_bloom_ops)",
                 "alter table t set (replicas = 5), add m int"
             })
     void whatIsNotSupportedIsRefused(String sql) {

@@ -2,7 +2,6 @@
 -- The grammars avoid these cases. docs/reference/sql-types.md lists them for users.
 
 -- Refused by name.
-SELECT to_tsvector('a') -- 0A000
 SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
 SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
 

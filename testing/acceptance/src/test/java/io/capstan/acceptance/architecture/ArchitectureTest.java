@@ -62,6 +62,7 @@ class ArchitectureTest {
                             not(
                                     resideInAnyPackage(
                                             "io.capstan.client.net..",
+                                            "io.capstan.sql.search.library..",
                                             "io.capstan.checker.io..",
                                             "io.capstan.sql.type.icu..",
                                             "io.capstan.sim.run..",

@@ -25,6 +25,7 @@ import io.capstan.sql.function.math.NumericFunctions;
 import io.capstan.sql.function.network.NetworkFunctions;
 import io.capstan.sql.function.pattern.PatternFunctions;
 import io.capstan.sql.function.range.RangeFunctions;
+import io.capstan.sql.function.search.TextSearchFunctions;
 import io.capstan.sql.function.template.TemplateFunctions;
 import io.capstan.sql.function.text.BitFunctions;
 import io.capstan.sql.function.text.ByteaFunctions;
@@ -71,6 +72,7 @@ public final class BuiltIns {
         JsonEditing.register(registry);
         ArrayFunctions.register(registry);
         ArrayEditing.register(registry);
+        TextSearchFunctions.register(registry);
         GenerateSeries.register(registry);
         Aggregates.register(registry);
         WindowFunctions.register(registry);

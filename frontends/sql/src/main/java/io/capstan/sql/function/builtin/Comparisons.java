@@ -38,6 +38,8 @@ final class Comparisons {
                     "anymultirange",
                     "uuid",
                     "jsonb",
+                    "tsvector",
+                    "tsquery",
                     "oid",
                     "anyenum",
                     "anyarray",

@@ -75,6 +75,11 @@ public enum Setting implements SettingDefinition {
             fixed("heap"),
             "The access method that the catalog shows."),
     DEFAULT_TABLESPACE("default_tablespace", "", fixed(""), "There are no tablespaces."),
+    DEFAULT_TEXT_SEARCH_CONFIG(
+            "default_text_search_config",
+            "pg_catalog.english",
+            SettingType.SEARCH_CONFIGURATION,
+            "The configuration of text search where a call names none."),
     DEFAULT_DEFERRABLE(
             "default_transaction_deferrable",
             "off",

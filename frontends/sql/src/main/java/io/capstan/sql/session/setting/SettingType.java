@@ -5,6 +5,7 @@ import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.search.SearchObjects;
 import io.capstan.sql.type.time.TimeZones;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -33,6 +34,14 @@ interface SettingType {
                             : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
     SettingType INTERVAL_STYLE = oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601");
     SettingType CONSISTENCY = (_, value) -> level(value).map(Consistency::toString).orElse("");
+
+    /// The name of a user's configuration is looked up when it is used.
+    SettingType SEARCH_CONFIGURATION =
+            (_, value) ->
+                    SearchObjects.CONFIGURATIONS.stream()
+                                    .anyMatch(builtIn -> builtIn.name().equalsIgnoreCase(value))
+                            ? "pg_catalog." + value.toLowerCase(Locale.ROOT)
+                            : value;
 
     SettingType READ_ONLY =
             (setting, _) -> {

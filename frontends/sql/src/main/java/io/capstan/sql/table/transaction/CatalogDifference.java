@@ -9,6 +9,7 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.OperatorClass;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -85,6 +86,9 @@ final class CatalogDifference {
     private static boolean needsTraits(TableDefinition table) {
         return !table.traits().equals(TableTraits.NONE)
                 || table.allIndexes().stream().anyMatch(IndexDefinition::isCheckedLater)
+                || table.allIndexes().stream()
+                        .flatMap(index -> index.parts().stream())
+                        .anyMatch(part -> !part.operatorClass().equals(OperatorClass.ORDERED))
                 || table.columns().stream()
                         .anyMatch(column -> column.type().kind() == TypeKind.TID);
     }

@@ -5,6 +5,7 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
@@ -36,6 +37,7 @@ final class BoundIndex {
     private final List<@Nullable RowExpression> expressions = new ArrayList<>();
     private final @Nullable RowExpression predicate;
     private final KeyFormat format;
+    private final List<InvertedPart> invertedParts;
 
     BoundIndex(TableDefinition table, IndexDefinition definition, RowScope scope) {
         this.definition = definition;
@@ -58,6 +60,8 @@ final class BoundIndex {
                         : scope.condition(
                                 Parser.parseExpression(condition.sql()), Clause.INDEX_PREDICATE);
         this.format = new KeyFormat(definition.storageId(), definition.parts(), types);
+        this.invertedParts =
+                definition.method().isInverted() ? InvertedPart.of(definition, types) : List.of();
     }
 
     IndexDefinition definition() {
@@ -82,16 +86,28 @@ final class BoundIndex {
         return values;
     }
 
-    /// Null if the index leaves the row out.
-    @Nullable Entry entry(Execution execution, @Nullable Object[] row, Bytes rowKey) {
+    /// None if the index leaves the row out. Only an inverted index has more than one.
+    List<Entry> entries(Execution execution, @Nullable Object[] row, Bytes rowKey) {
         if (predicate != null && !Objects.equals(predicate.evaluate(execution, row), true))
-            return null;
+            return List.of();
         @Nullable Object[] values = values(execution, row);
         boolean hasNull = Arrays.asList(values).contains(null);
-        if (hasNull && definition.isHidden()) return null;
+        if (hasNull && definition.isHidden()) return List.of();
         Bytes pointer = rowKey.slice(StorageKeys.PREFIX_BYTES, rowKey.length());
+        if (!invertedParts.isEmpty()) return invertedEntries(values, pointer);
         boolean unique = definition.isUnique() && !(hasNull && definition.nullsDistinct());
         Bytes key = format.key(values);
-        return new Entry(this, unique ? key : key.concat(pointer), pointer, unique);
+        return List.of(new Entry(this, unique ? key : key.concat(pointer), pointer, unique));
+    }
+
+    private List<Entry> invertedEntries(@Nullable Object[] values, Bytes pointer) {
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 0; i < values.length; i++) {
+            Object value = values[i];
+            if (value == null) continue;
+            for (Bytes key : invertedParts.get(i).keysOf(value))
+                entries.add(new Entry(this, key.concat(pointer), pointer, false));
+        }
+        return entries;
     }
 }

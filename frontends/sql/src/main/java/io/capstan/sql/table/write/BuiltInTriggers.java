@@ -5,6 +5,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.TriggerCall;
+import io.capstan.sql.function.search.VectorTrigger;
 import io.capstan.sql.schema.BuiltInTrigger;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.ValueEncoding;
@@ -19,6 +20,10 @@ final class BuiltInTriggers {
             BuiltInTrigger function, TriggerCall call, WriteContext context) {
         return switch (function) {
             case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> unlessRedundant(call);
+            case TSVECTOR_UPDATE_TRIGGER ->
+                    new VectorTrigger(call, context.functions()).fire(false);
+            case TSVECTOR_UPDATE_TRIGGER_COLUMN ->
+                    new VectorTrigger(call, context.functions()).fire(true);
         };
     }
 

@@ -61,7 +61,8 @@ final class Exclusion {
     }
 
     @Nullable Member member(@Nullable Object[] row, Bytes rowKey, Execution execution) {
-        BoundIndex.Entry entry = index.entry(execution, row, rowKey);
+        BoundIndex.Entry entry =
+                index.entries(execution, row, rowKey).stream().findFirst().orElse(null);
         @Nullable Object[] values = entry == null ? null : index.values(execution, row);
         return entry == null || values == null || TableLink.hasNull(values)
                 ? null

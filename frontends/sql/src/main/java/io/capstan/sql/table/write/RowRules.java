@@ -141,11 +141,11 @@ public final class RowRules {
         List<BoundIndex.Entry> entries = new ArrayList<>();
         for (BoundIndex index : table.indexes()) {
             if (!index.definition().isMaintained()) continue;
-            BoundIndex.Entry entry = index.entry(execution, row, key);
-            if (entry == null) continue;
-            if (entry.key().length() > RequestLimits.MAX_KEY_BYTES)
-                throw keyTooLong(entry.key(), index.definition());
-            entries.add(entry);
+            for (BoundIndex.Entry entry : index.entries(execution, row, key)) {
+                if (entry.key().length() > RequestLimits.MAX_KEY_BYTES)
+                    throw keyTooLong(entry.key(), index.definition());
+                entries.add(entry);
+            }
         }
         return new KeyedRow(row, key, entries);
     }

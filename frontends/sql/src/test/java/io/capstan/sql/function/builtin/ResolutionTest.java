@@ -37,7 +37,7 @@ final class ResolutionTest {
     @CsvSource({
         "lower, int4, function lower(integer) does not exist",
         "sum, unknown, function sum(unknown) is not unique",
-        "to_tsvector, text, function to_tsvector is not supported"
+        "lo_import, text, function lo_import is not supported"
     })
     void aRefusedCallSaysWhy(String name, String type, String message) {
         assertThatThrownBy(() -> BuiltIns.CATALOG.function(name, List.of(TypeNames.parse(type))))
