@@ -87,7 +87,7 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
     OperatorClass operatorClass(SqlType type, @Nullable String name) {
         if (method == IndexMethod.BTREE) return ordered(type, name);
         OperatorClass found = name == null ? defaultFor(type) : named(type, name);
-        if (!KeyEncoding.supports(type))
+        if (type.category() != 'G' && !KeyEncoding.supports(type))
             throw SqlException.unsupported("an index on type " + type.displayName());
         return found;
     }
@@ -138,9 +138,7 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
     }
 
     private boolean isInstalled(OperatorClasses.Entry entry) {
-        return entry.extension().isEmpty()
-                || edit.catalog().objects(InstalledExtension.class).stream()
-                        .anyMatch(extension -> extension.name().equals(entry.extension()));
+        return entry.extension().isEmpty() || OperatorClasses.extensionOf(entry.operatorClass(), edit.catalog()).isPresent();
     }
 
     private SqlException unsupported(String what) {

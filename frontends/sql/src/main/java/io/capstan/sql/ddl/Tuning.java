@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -86,6 +87,8 @@ record Tuning(SchemaEdit edit) {
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cannot mark index clustered in partitioned table");
         IndexDefinition index = name == null ? null : index(table, name);
+        if (index != null && index.method() != IndexMethod.BTREE && index.method() != IndexMethod.GIST)
+            throw SqlErrors.of(SqlState.FEATURE_NOT_SUPPORTED, "cannot cluster on index \"%s\" because access method does not support clustering", index.name());
         if (index != null && index.predicate() != null)
             throw SqlErrors.of(
                     SqlState.FEATURE_NOT_SUPPORTED,

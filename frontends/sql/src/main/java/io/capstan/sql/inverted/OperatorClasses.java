@@ -4,7 +4,9 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexMethod;
+import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.OperatorClass;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -39,9 +41,13 @@ public final class OperatorClasses {
                 "text_pattern_ops text, varchar_pattern_ops text, bpchar_pattern_ops bpchar, varchar_ops text");
         addDefaults(all, IndexMethod.GIN, "_ops", "anyarray, tsvector, jsonb");
         addOptional(all, IndexMethod.GIN, "", "jsonb_path_ops jsonb");
-        addDefaults(all, IndexMethod.GIST, "_ops", "tsvector, tsquery, anyrange, anymultirange");
+        addDefaults(all, IndexMethod.GIST, "_ops", "tsvector, tsquery, anyrange, anymultirange, point, box, circle");
         addOptional(all, IndexMethod.GIST, "", "inet_ops inet");
-        addDefaults(all, IndexMethod.SPGIST, "_ops", "inet, anyrange, text");
+        addDefaults(all, IndexMethod.SPGIST, "_ops", "inet, anyrange, text, box");
+        add(all, new OperatorClass(IndexMethod.GIST, "poly_ops", true), "polygon", "");
+        add(all, new OperatorClass(IndexMethod.SPGIST, "poly_ops", true), "polygon", "");
+        add(all, new OperatorClass(IndexMethod.SPGIST, "quad_point_ops", true), "point", "");
+        addOptional(all, IndexMethod.SPGIST, "", "kd_point_ops point");
         addDefaults(
                 all,
                 IndexMethod.HASH,
@@ -71,15 +77,14 @@ public final class OperatorClasses {
         addDefaults(all, IndexMethod.BRIN, "_inclusion_ops", "inet, anyrange");
         addOptional(all, IndexMethod.GIN, "pg_trgm", "gin_trgm_ops text");
         addOptional(all, IndexMethod.GIST, "pg_trgm", "gist_trgm_ops text");
-        all.add(
-                new Entry(
-                        FIRST_OID + all.size(),
-                        new OperatorClass(IndexMethod.HASH, "citext_ops", true),
-                        "citext",
-                        "citext"));
+        add(all, new OperatorClass(IndexMethod.HASH, "citext_ops", true), "citext", "citext");
         addOptional(all, IndexMethod.BTREE, "citext", "citext_pattern_ops citext");
         addScalars(all);
         return List.copyOf(all);
+    }
+
+    private static void add(List<Entry> all, OperatorClass operatorClass, String input, String extension) {
+        all.add(new Entry(FIRST_OID + all.size(), operatorClass, input, extension));
     }
 
     private static void addScalars(List<Entry> all) {
@@ -87,43 +92,41 @@ public final class OperatorClasses {
                 "int2 int4 int8 float4 float8 oid timestamp timestamptz time timetz date interval macaddr macaddr8 inet text bpchar bytea bit varbit numeric uuid bool anyenum";
         for (String type : types.split(" ", -1)) {
             String name = type.replace("any", "") + "_ops";
-            all.add(
-                    new Entry(
-                            FIRST_OID + all.size(),
+            add(all,
                             new OperatorClass(IndexMethod.GIN, name, true),
                             type,
-                            "btree_gin"));
-            all.add(
-                    new Entry(
-                            FIRST_OID + all.size(),
+                            "btree_gin");
+            add(all,
                             new OperatorClass(IndexMethod.GIST, "gist_" + name, true),
                             type,
-                            "btree_gist"));
+                            "btree_gist");
         }
     }
 
     private static void addDefaults(
             List<Entry> all, IndexMethod method, String suffix, String types) {
         for (String type : types.split(", ", -1))
-            all.add(
-                    new Entry(
-                            FIRST_OID + all.size(),
+            add(all,
                             new OperatorClass(method, type.replace("any", "") + suffix, true),
                             type,
-                            ""));
+                            "");
     }
 
     private static void addOptional(
             List<Entry> all, IndexMethod method, String extension, String entries) {
         for (String entry : entries.split(", ", -1)) {
             String[] words = entry.split(" ", -1);
-            all.add(
-                    new Entry(
-                            FIRST_OID + all.size(),
+            add(all,
                             new OperatorClass(method, words[0], false),
                             words[1],
-                            extension));
+                            extension);
         }
+    }
+
+    /// The extension that the class of an index comes from.
+    public static Optional<InstalledExtension> extensionOf(OperatorClass operatorClass, SqlCatalog catalog) {
+        return find(operatorClass.method(), operatorClass.name())
+                .flatMap(entry -> catalog.objects(InstalledExtension.class).stream().filter(installed -> installed.name().equals(entry.extension())).findFirst());
     }
 
     public static Optional<Entry> find(IndexMethod method, String name) {
@@ -172,7 +175,7 @@ public final class OperatorClasses {
             case "gin jsonb_ops" -> new JsonTokens(true);
             case "gin jsonb_path_ops" -> new JsonTokens(false);
             case "gin gin_trgm_ops", "gist gist_trgm_ops" -> new TrigramTokens();
-            default -> new WholeValueTokens();
+            default -> operatorClass.name().matches("(\\w*point|box|poly|circle)_ops") ? new NoTokens() : new WholeValueTokens();
         };
     }
 }

@@ -28,8 +28,10 @@ final class SortGrammar {
         QualifiedName collation = in.accept("collate") ? NameGrammar.qualified(in) : null;
         QualifiedName operatorClass =
                 in.current().isName() && !atNullsOrder(in) ? NameGrammar.qualified(in) : null;
-        if (operatorClass != null) {
-            in.refuse("(", "an operator class with parameters");
+        // They size the signatures of GiST, which an inverted index does not have.
+        if (operatorClass != null && in.at("(")) {
+            if (!in.following().value().equals("siglen")) throw in.unsupported("an operator class with parameters");
+            var _ = OptionGrammar.assignments(in);
         }
         boolean descending = descending(in);
         return new IndexElement(

@@ -3,6 +3,7 @@ package io.capstan.sql.schema;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.syntax.SchemaObjectKind;
+import java.util.List;
 import java.util.Optional;
 
 /// An extension that CREATE EXTENSION has named. What it offers is built in; the entry is there for
@@ -27,6 +28,11 @@ public record InstalledExtension(int oid, int schemaOid, String name, String ver
     @Override
     public void write(WireWriter out) {
         out.varint(schemaOid).text(name).text(version);
+    }
+
+    @Override
+    public List<Integer> partOids() {
+        return name.equals(Extension.UNACCENT.sqlName()) ? List.of(SearchDictionary.UNACCENT_OID) : List.of();
     }
 
     @Override

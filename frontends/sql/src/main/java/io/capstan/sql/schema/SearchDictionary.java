@@ -9,6 +9,9 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 /// @param options as `pg_ts_dict` shows them; empty if there are none
 public record SearchDictionary(int oid, int schemaOid, String name, int templateOid, String options)
         implements SchemaObject {
+    /// The dictionary of the extension `unaccent`, which counts as a part of that.
+    public static final int UNACCENT_OID = 13211;
+
     static final int TAG = 70;
 
     static SearchDictionary read(int oid, WireReader in) {

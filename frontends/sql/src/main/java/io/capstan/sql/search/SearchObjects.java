@@ -28,9 +28,6 @@ public final class SearchObjects {
     public static final int PARSER_OID = 3722;
     public static final String PARSER_NAME = "default";
 
-    /// The dictionary of the extension `unaccent`. It is in the schema of the extension.
-    public static final int UNACCENT_OID = 13211;
-
     private static final int SYSTEM_SCHEMA_OID = 11;
     private static final int SIMPLE_CONFIGURATION_OID = 3748;
     private static final int SIMPLE_DICTIONARY_OID = 3765;
@@ -79,7 +76,7 @@ public final class SearchObjects {
     public Optional<SearchDictionary> dictionary(long oid) {
         if (oid >= SqlCatalog.FIRST_USER_OID)
             return catalog.get().object(SearchDictionary.class, (int) oid);
-        if (oid == UNACCENT_OID) return unaccent(catalog.get());
+        if (oid == SearchDictionary.UNACCENT_OID) return unaccent(catalog.get());
         return DICTIONARIES.stream().filter(builtIn -> builtIn.oid() == oid).findFirst();
     }
 
@@ -118,7 +115,7 @@ public final class SearchObjects {
                 .filter(extension -> extension.name().equals("unaccent"))
                 .map(extension ->
                         new SearchDictionary(
-                                UNACCENT_OID,
+                                SearchDictionary.UNACCENT_OID,
                                 extension.schemaOid(),
                                 "unaccent",
                                 Template.UNACCENT.oid,

@@ -11,18 +11,16 @@ import java.util.Set;
 /// The measures of `pg_trgm`: the share of [Trigrams] that two texts have in common.
 public enum Similarity {
     /// Of both texts as a whole.
-    WHOLE("similarity", 0.3),
+    WHOLE("similarity"),
     /// Of the first text and the best stretch of the second.
-    WORD("word_similarity", 0.6),
+    WORD("word_similarity"),
     /// The same, but the stretch consists of whole words.
-    STRICT_WORD("strict_word_similarity", 0.5);
+    STRICT_WORD("strict_word_similarity");
 
     public final String function;
-    private final double defaultThreshold;
 
-    Similarity(String function, double defaultThreshold) {
+    Similarity(String function) {
         this.function = function;
-        this.defaultThreshold = defaultThreshold;
     }
 
     /// The measure behind `%`, `<%`, `%>`, `<<%` or `%>>`.
@@ -35,10 +33,7 @@ public enum Similarity {
     }
 
     public double threshold(SearchSession session) {
-        String text = session.setting(setting()).orElse("");
-        return text.isEmpty()
-                ? defaultThreshold
-                : (Double) TextFormat.parse(SqlType.FLOAT8, text, TypeContext.UTC);
+        return Double.parseDouble(session.setting(setting()).orElseThrow());
     }
 
     public float of(String first, String second, TypeContext context) {

@@ -77,9 +77,7 @@ final class IndexClasses {
 
     private static Optional<InstalledExtension> extension(
             CatalogObjects objects, OperatorClasses.Entry entry) {
-        return objects.catalog().objects(InstalledExtension.class).stream()
-                .filter(extension -> extension.name().equals(entry.extension()))
-                .findFirst();
+        return OperatorClasses.extensionOf(entry.operatorClass(), objects.catalog());
     }
 
     private static int typeOid(String input) {

@@ -4,6 +4,7 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.inverted.OperatorClasses;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CheckConstraint;
@@ -126,6 +127,9 @@ public final class ObjectUses {
         for (CheckConstraint check : table.checks())
             add(table, ObjectUse.Part.CHECK, check.oid(), usedBy(table, check.condition()));
         for (IndexDefinition index : table.indexes()) {
+            for (IndexDefinition.Part part : index.parts())
+                OperatorClasses.extensionOf(part.operatorClass(), names.catalog())
+                        .ifPresent(extension -> add(table, ObjectUse.Part.INDEX, index.oid(), List.of(extension.oid())));
             var _ =
                     index.mapExpressions(expression -> {
                         add(table, ObjectUse.Part.INDEX, index.oid(), usedBy(table, expression));

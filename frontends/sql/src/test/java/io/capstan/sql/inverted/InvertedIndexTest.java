@@ -2,8 +2,13 @@ package io.capstan.sql.inverted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.session.TestDatabase;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.json.JsonParser;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +27,17 @@ final class InvertedIndexTest {
                         + ") i");
         database.execute(
                 "CREATE INDEX by_tags ON t USING gin (tags); CREATE INDEX by_doc ON t USING gin (doc)");
+    }
+
+    @Test
+    void theKeysOfTokensNeverChange() {
+        var keys = new TokenKeys(7, 1);
+        List<Bytes> tokens = new ArrayList<>(new JsonTokens(true).tokens(SqlType.JSONB, JsonParser.parse("{\"a\": [1.0]}")));
+        tokens.addAll(List.of(Bytes.wrap(new byte[] {1, 0}), Bytes.utf8("w".repeat(129))));
+
+        assertThat(keys.keys(tokens).stream().map(key -> key.hex().replace("77".repeat(128), " ")))
+                .containsExactly("x");
+        assertThat(keys.keys(List.of()).iterator().next().hex()).isEqualTo("000000070100");
     }
 
     @Test

@@ -35,12 +35,6 @@ final class ExtensionFunctions {
                 .scalar(
                         "set_limit(float4) float4",
                         a -> {
-                            if (!(a.float8(0) >= 0 && a.float8(0) <= 1))
-                                throw SqlErrors.of(
-                                        SqlState.INVALID_PARAMETER_VALUE,
-                                        "%s is outside the valid range for parameter \"%s\" (0 .. 1)",
-                                        a.formatted(0),
-                                        Similarity.WHOLE.setting());
                             session(a).changeSetting(Similarity.WHOLE.setting(), a.formatted(0));
                             return a.value(0);
                         });

@@ -18,7 +18,7 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
         implements SettingDefinition {
     private static final int MAX = Integer.MAX_VALUE;
     private static final List<String> PLANNER_METHODS =
-            List.of("enable_hashjoin", "enable_mergejoin", "enable_nestloop", "enable_seqscan");
+            List.of("enable_bitmapscan", "enable_hashjoin", "enable_mergejoin", "enable_nestloop", "enable_seqscan");
 
     static List<TuningSetting> all() {
         return Stream.of(switches(), planner(), resources(), durability(), maintenance(), network())
@@ -28,6 +28,7 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
 
     @Override
     public String description() {
+        if (sqlName.startsWith("pg_trgm.")) return "From which similarity on its operator is true.";
         return PLANNER_METHODS.contains(sqlName)
                 ? "Lets the planner choose this method when another would work too."
                 : "No effect: it only tunes PostgreSQL.";
@@ -69,6 +70,10 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
                 cost("random_page_cost", "4", 0),
                 cost("seq_page_cost", "1", 0),
                 real("cursor_tuple_fraction", "0.1", NONE, 0, 1),
+                real("pg_trgm.similarity_threshold", "0.3", NONE, 0, 1),
+                real("pg_trgm.word_similarity_threshold", "0.6", NONE, 0, 1),
+                real("pg_trgm.strict_word_similarity_threshold", "0.5", NONE, 0, 1),
+                integer("gin_fuzzy_search_limit", "0", NONE, 0, Integer.MAX_VALUE),
                 real("geqo_seed", "0", NONE, 0, 1),
                 real("geqo_selection_bias", "2", NONE, 1.5, 2),
                 real("recursive_worktable_factor", "10", NONE, 0.001, 1e6),

@@ -123,6 +123,7 @@ SELECT unaccent('Crème brûlée, Łódź, Straße, Æon – “x” ½ ﬁn Ε�
 CREATE TEXT SEARCH CONFIGURATION fr (COPY = french);
 ALTER TEXT SEARCH CONFIGURATION fr ALTER MAPPING FOR hword, hword_part, word WITH unaccent, french_stem;
 SELECT to_tsvector('fr', 'Hôtels de la Mer');
+DROP EXTENSION unaccent;
 SELECT show_trgm('Cat, a b2'), show_trgm('né'), show_trgm('!'), show_limit();
 SELECT a, b, similarity(a, b), word_similarity(a, b), strict_word_similarity(a, b), a % b, a <% b, a %> b, a <<% b, a %>> b, a <-> b, a <<-> b, a <->> b, a <<<-> b, a <->>> b FROM unnest(ARRAY['word', 'two words', 'sword of wordy worlds', '', 'Wörd']) a, unnest(ARRAY['word', 'two words', 'a world of swords and words', 'x']) b;
 SELECT set_limit(0.9);
