@@ -122,7 +122,7 @@ final class DifferentialTest {
     void binaryFormatsAreThoseOfPostgres() throws IOException {
         var grammar = new Grammar(SEED);
         for (int i = 0; i < COUNT / 10; i++) {
-            String literal = grammar.generate("typed");
+            String literal = grammar.generate(i % 3 == 0 ? "handled" : "typed");
             var answer =
                     (Answer.Success)
                             postgres.run(

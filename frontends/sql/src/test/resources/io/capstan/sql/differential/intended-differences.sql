@@ -13,11 +13,8 @@ SELECT jsonb_typeof((repeat('[', 201) || repeat(']', 201))::jsonb) -- 54001
 -- Transcendental functions come from StrictMath, which gives the same last digit on every node.
 SELECT cbrt(27.0::float8 * 125) -- [[15]]
 
--- json accepts only what jsonb accepts.
-SELECT '"\u0000"'::json -- 22P05
-
--- Rare spellings of dates, zones and intervals are not read.
-SELECT '2020-01-01 00:00 ABC3DEF'::timestamptz -- 22007
+-- The JDK has no time zones with rules of one's own.
+SELECT '2020-01-01 00:00 ABC3DEF'::timestamptz -- 0A000
 
 -- An infinite timestamp has no time of day. PostgreSQL gives NULL.
 SELECT 'infinity'::timestamp::time -- 22008
@@ -28,10 +25,6 @@ SELECT make_interval(0, 0, 0, 0, 0, 0, 1e15) -- 22008
 -- A date is cast before it is compared with a timestamp.
 SELECT nullif(date '2020-01-01', timestamp '2021-01-01') -- [[2020-01-01 00:00:00]]
 SELECT date '5000000-01-01' > timestamp '2021-01-01' -- 22008
-
--- With fewer types, fewer calls are ambiguous.
-SELECT '1' @> 2 -- 42883
-SELECT unnest(NULL) -- 42804
 
 -- Capstan accepts a little more, and gives this error a position.
 SELECT ARRAY[ROW('a')] = ARRAY[ROW('a')] -- [[t]]

@@ -21,6 +21,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.capstan.core.planted.PlantedViolations;
 import java.util.ArrayList;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import java.text.Normalizer;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -241,7 +243,8 @@ class ArchitectureTest {
                             "javax.crypto..")
                     .and(not(resideInAnyPackage("java.util.concurrent..", "java.util.logging..")))
                     .and(not(PurityRules.environmentTypes()))
-                    .or(PurityRules.primitivesAndArrays())
+                    .or(belongToAnyOf(Normalizer.class))
+.or(PurityRules.primitivesAndArrays())
                     .as("the JDK's plain data types and Capstan");
 
     private static ArchRule importRule(String module, Collection<String> mayImport) {

@@ -54,10 +54,8 @@ public final class BuiltIns {
         BitFunctions.register(registry);
         UnicodeFunctions.register(registry);
         NetworkFunctions.register(registry);
-        RangeFunctions.register(registry);
+        
         MoneyFunctions.register(registry);
-        ShapeFunctions.register(registry);
-        CryptoFunctions.register(registry);
         CryptoFunctions.register(registry);
         PatternFunctions.register(registry);
         DateTimeOperators.register(registry);
@@ -74,7 +72,10 @@ public final class BuiltIns {
         ArrayEditing.register(registry);
         TextSearchFunctions.register(registry);
         GenerateSeries.register(registry);
-        Aggregates.register(registry);
+        // After JSON, whose named functions are aliases of all operators so far.
+RangeFunctions.register(registry);
+ShapeFunctions.register(registry);
+Aggregates.register(registry);
         WindowFunctions.register(registry);
     }
 }

@@ -166,7 +166,9 @@ public final class DateTimeFunctions {
     /// The zone is read as in a literal, where `+02` is east of Greenwich.
     private static Object makeInstant(Arguments a) {
         String zone = a.textOr(6, "");
-        if (zone.startsWith("+") || zone.startsWith("-"))
+        if (zone.matches("\\d.*"))
+    throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid input syntax for type numeric time zone: \"" + zone + "\"");
+if (zone.startsWith("+") || zone.startsWith("-"))
             return TextFormat.parse(
                     SqlType.TIMESTAMPTZ,
                     DateTimeText.timestamp(makeTimestamp(a), null) + " " + zone,

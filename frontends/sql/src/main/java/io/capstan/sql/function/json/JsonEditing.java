@@ -31,7 +31,7 @@ public final class JsonEditing {
     private final Json value;
 
     private JsonEditing(ArrayValue path, Change change, Json value) {
-        this.path = path.elements();
+        this.path = flat(path).elements();
         this.change = change;
         this.value = value;
     }
@@ -41,7 +41,7 @@ public final class JsonEditing {
         registry.scalar("-(jsonb, text) jsonb", a -> withoutKeys(a.jsonb(0), List.of(a.text(1))));
         registry.scalar(
                 "-(jsonb, text[]) jsonb",
-                a -> withoutKeys(a.jsonb(0), JsonContainment.texts(a.array(1))));
+                a -> withoutKeys(a.jsonb(0), JsonContainment.texts(flat(a.array(1)))));
         registry.scalar("-(jsonb, int4) jsonb", JsonEditing::withoutItem);
         registry.scalar("#-(jsonb, text[]) jsonb", a -> editPath(a, a.array(1), Change.DELETE));
         registry.scalar(
@@ -87,7 +87,12 @@ public final class JsonEditing {
         };
     }
 
-    private static Json concatenate(Json a, Json b) {
+    private static ArrayValue flat(ArrayValue texts) {
+    if (texts.dimensions().size() > 1) throw new SqlException(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
+    return texts;
+}
+
+private static Json concatenate(Json a, Json b) {
         if (a instanceof JsonObject left && b instanceof JsonObject right)
             return left.edit(members -> members.putAll(right.members()));
         var items = new ArrayList<>(JsonContainment.itemsOrSelf(a));

@@ -85,7 +85,7 @@ final class DateTimePrinter {
             case "A.M.", "P.M." -> part.inCase(hour % 24 < 12 ? "A.M." : "P.M.");
             case "TZ" -> part.inCase(zoneName.get());
             case "YYYY", "YYY", "YY", "Y" -> year(part, year);
-            case "Y,YYY" -> year / 1000 + "," + Integers.padded(year % 1000, 3);
+            case "Y,YYY" -> year / 1000 + "," + Integers.padded(year % 1000, 3) + ordinal(part, year);
             case "MM" -> number(part, month, 2);
             case "DD" -> number(part, day, day < 0 ? 1 : 2);
             default -> printCalendarField(part);
@@ -156,13 +156,16 @@ final class DateTimePrinter {
     }
 
     private static String number(TemplatePart part, long value, int width) {
-        String digits = Integers.padded(value, part.unpadded() ? 1 : width);
-        if (part.ordinal().isEmpty()) return digits;
+        return Integers.padded(value, part.unpadded() ? 1 : width) + ordinal(part, value);
+}
+
+private static String ordinal(TemplatePart part, long value) {
+if (part.ordinal().isEmpty()) return "";
         int last = (int) Math.abs(value % 10);
         String suffix =
                 List.of("th", "st", "nd", "rd")
                         .get(last > 3 || Math.abs(value / 10 % 10) == 1 ? 0 : last);
-        return digits + (part.ordinal().equals("TH") ? Texts.upper(suffix) : suffix);
+        return part.ordinal().equals("TH") ? Texts.upper(suffix) : suffix;
     }
 
     private static String word(TemplatePart part, String word, int width) {

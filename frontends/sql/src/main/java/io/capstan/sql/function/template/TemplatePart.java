@@ -25,7 +25,7 @@ record TemplatePart(String field, String text, boolean unpadded, String ordinal,
                     "HH24|HH12|HH|MI|SSSSS?|SS|MS|US|FF[1-6]|FX|[AP]M|[AP][.]M[.]|AD|BC|A[.]D[.]|B[.]C[.]"
                             + "|Y,YYY|Y{1,4}|IDDD|ID|IW|IY{0,3}|MONTH|Month|MON|Mon|MM|DAY|Day|DY|Dy|D{1,3}"
                             + "|WW?|CC|J|Q|RM|TZ[HM]?|OF",
-                    "TH|th|");
+                    "TH|th|SP|");
     private static final Pattern NUMBER = syntax("", "FM|MI|PL|PR|SG|RN|TH|EEEE|[09.,DGLSVBC]", "");
 
     static List<TemplatePart> ofDateTime(String template) {
@@ -76,7 +76,7 @@ record TemplatePart(String field, String text, boolean unpadded, String ordinal,
                     Texts.upper(field),
                     field,
                     !match.group("prefix").isEmpty(),
-                    match.group("suffix"),
+                    match.group("suffix").replace("SP", ""),
                     false);
         String literal = Objects.requireNonNullElse(match.group("quoted"), match.group());
         return new TemplatePart(

@@ -3,6 +3,7 @@ package io.capstan.sql.type.json;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.number.Numerics;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -22,6 +23,9 @@ public final class JsonParser {
     private int at;
     private long bytes;
 
+/// Keys are decoded for `json` too.
+private boolean inKey;
+
     private JsonParser(String text, @Nullable List<Map.Entry<String, String>> children) {
         this.text = text;
         this.children = children;
@@ -31,8 +35,8 @@ public final class JsonParser {
         return new JsonParser(text, null).document();
     }
 
-    public static String validate(String text) {
-        parse(text);
+    /// The type `json` keeps its text, so it also takes escapes and numbers that `jsonb` cannot hold.
+public static String validate(String text) { children(text);
         return text;
     }
 
@@ -66,7 +70,7 @@ public final class JsonParser {
         Matcher number = NUMBER.matcher(text).region(at, text.length());
         require(number.lookingAt(), "a JSON value");
         at = number.end();
-        return new Json.Numeric(Numerics.parseDecimal(number.group()));
+        return new Json.Numeric(children == null ? Numerics.parseDecimal(number.group()) : BigDecimal.ZERO);
     }
 
     private Json object(int depth) {
@@ -74,7 +78,9 @@ public final class JsonParser {
         while (!accept("}")) {
             require(members.isEmpty() || accept(","), "\",\" or \"}\"");
             require(accept("\""), "a string");
-            String key = restOfString();
+            inKey = true;
+String key = restOfString();
+inKey = false;
             require(accept(":"), "\":\"");
             members.put(key, child(key, depth));
         }
@@ -119,7 +125,8 @@ public final class JsonParser {
 
     private int unicodeEscape() {
         char first = codeUnit();
-        if (first == 0)
+        if (children != null && !inKey) return first;
+if (first == 0)
             throw new SqlException(
                             SqlState.UNTRANSLATABLE_CHARACTER,
                             "unsupported Unicode escape sequence")

@@ -20,7 +20,10 @@ public final class TimeZones {
             Pattern.compile(
                     "(?:[a-zA-Z]*+|<[^>]*+>)([+-]?)(\\d{1,2})(?::([0-5]\\d))?(?::([0-5]\\d))?");
 
-    private static final List<String> REGIONS =
+    /// Such as `CET-1CEST,M3.5.0,M10.5.0/3`.
+private static final Pattern OWN_RULES = Pattern.compile("[a-zA-Z]{3,}+[+-]?\\d[\\d:]*+[a-zA-Z]{3,}+[-+\\d:]*+(,.*)?");
+
+private static final List<String> REGIONS =
             ZoneId.getAvailableZoneIds().stream().sorted(String.CASE_INSENSITIVE_ORDER).toList();
 
     private TimeZones() {}
@@ -77,7 +80,8 @@ public final class TimeZones {
 
     private static Optional<ZoneId> posix(String name) {
         Matcher matcher = POSIX.matcher(name);
-        if (!matcher.matches()) return Optional.empty();
+        if (OWN_RULES.matcher(name).matches()) throw SqlException.unsupported("a time zone with its own rules for summer time");
+if (!matcher.matches()) return Optional.empty();
         int seconds = 0;
         for (int group = 2; group <= 4; group++)
             seconds =
