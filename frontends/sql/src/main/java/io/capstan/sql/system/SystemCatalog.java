@@ -64,8 +64,6 @@ public final class SystemCatalog {
         all.addAll(ExtensionTables.all());
         all.addAll(SessionViews.all());
         all.addAll(StandardUsageViews.all());
-        all.addAll(SessionViews.all());
-        all.addAll(StandardUsageViews.all());
         all.addAll(SummaryViews.all());
         all.addAll(TimeZoneViews.all());
         all.addAll(StandardRelationViews.all());
