@@ -23,8 +23,8 @@ class ShortStatementsTest extends SimulatedSqlCases {
         "create table log (what text, at timestamptz default now())",
         "create table numbered (id serial primary key, name text unique)",
         "insert into t values (1, 10, 'a'), (2, 20, 'b')",
-// A node's first removal asks, on a thread, whether the cluster has locks for keys.
-"delete from t where id = 99"
+        // A node's first removal asks, on a thread, whether the cluster has locks for keys.
+        "delete from t where id = 99"
     };
 
     /// The first word says where the statement must finish, if it is offered on the loop.

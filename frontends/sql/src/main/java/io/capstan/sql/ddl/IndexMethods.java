@@ -6,7 +6,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.inverted.OperatorClasses;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.IndexMethod;
-import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.OperatorClass;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -138,7 +137,8 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
     }
 
     private boolean isInstalled(OperatorClasses.Entry entry) {
-        return entry.extension().isEmpty() || OperatorClasses.extensionOf(entry.operatorClass(), edit.catalog()).isPresent();
+        return entry.extension().isEmpty()
+                || OperatorClasses.extensionOf(entry.operatorClass(), edit.catalog()).isPresent();
     }
 
     private SqlException unsupported(String what) {

@@ -87,8 +87,13 @@ record Tuning(SchemaEdit edit) {
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cannot mark index clustered in partitioned table");
         IndexDefinition index = name == null ? null : index(table, name);
-        if (index != null && index.method() != IndexMethod.BTREE && index.method() != IndexMethod.GIST)
-            throw SqlErrors.of(SqlState.FEATURE_NOT_SUPPORTED, "cannot cluster on index \"%s\" because access method does not support clustering", index.name());
+        if (index != null
+                && index.method() != IndexMethod.BTREE
+                && index.method() != IndexMethod.GIST)
+            throw SqlErrors.of(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot cluster on index \"%s\" because access method does not support clustering",
+                    index.name());
         if (index != null && index.predicate() != null)
             throw SqlErrors.of(
                     SqlState.FEATURE_NOT_SUPPORTED,

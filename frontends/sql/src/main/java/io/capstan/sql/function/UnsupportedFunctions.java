@@ -7,7 +7,13 @@ import java.util.regex.Pattern;
 /// unsupported, so that nobody looks for a spelling mistake.
 final class UnsupportedFunctions {
     private static final Pattern NAMES =
-            Pattern.compile(String.join("|", "xml\\w+|xpath\\w*", "lo_\\w+", "to_ascii", "gin_clean_pending_list|brin_(de)?summarize_\\w+"));
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "xml\\w+|xpath\\w*",
+                            "lo_\\w+",
+                            "to_ascii",
+                            "gin_clean_pending_list|brin_(de)?summarize_\\w+"));
 
     private UnsupportedFunctions() {}
 

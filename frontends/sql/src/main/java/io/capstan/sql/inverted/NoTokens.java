@@ -20,7 +20,12 @@ record NoTokens() implements Tokenizer {
     }
 
     @Override
-    public TokenQuery query(String operator, SqlType keyType, Object operand, TokenKeys keys, FunctionContext context) {
+    public TokenQuery query(
+            String operator,
+            SqlType keyType,
+            Object operand,
+            TokenKeys keys,
+            FunctionContext context) {
         return TokenQuery.EVERY_ROW;
     }
 }

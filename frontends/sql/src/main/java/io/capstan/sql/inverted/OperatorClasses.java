@@ -41,7 +41,11 @@ public final class OperatorClasses {
                 "text_pattern_ops text, varchar_pattern_ops text, bpchar_pattern_ops bpchar, varchar_ops text");
         addDefaults(all, IndexMethod.GIN, "_ops", "anyarray, tsvector, jsonb");
         addOptional(all, IndexMethod.GIN, "", "jsonb_path_ops jsonb");
-        addDefaults(all, IndexMethod.GIST, "_ops", "tsvector, tsquery, anyrange, anymultirange, point, box, circle");
+        addDefaults(
+                all,
+                IndexMethod.GIST,
+                "_ops",
+                "tsvector, tsquery, anyrange, anymultirange, point, box, circle");
         addOptional(all, IndexMethod.GIST, "", "inet_ops inet");
         addDefaults(all, IndexMethod.SPGIST, "_ops", "inet, anyrange, text, box");
         add(all, new OperatorClass(IndexMethod.GIST, "poly_ops", true), "polygon", "");
@@ -83,7 +87,8 @@ public final class OperatorClasses {
         return List.copyOf(all);
     }
 
-    private static void add(List<Entry> all, OperatorClass operatorClass, String input, String extension) {
+    private static void add(
+            List<Entry> all, OperatorClass operatorClass, String input, String extension) {
         all.add(new Entry(FIRST_OID + all.size(), operatorClass, input, extension));
     }
 
@@ -92,41 +97,33 @@ public final class OperatorClasses {
                 "int2 int4 int8 float4 float8 oid timestamp timestamptz time timetz date interval macaddr macaddr8 inet text bpchar bytea bit varbit numeric uuid bool anyenum";
         for (String type : types.split(" ", -1)) {
             String name = type.replace("any", "") + "_ops";
-            add(all,
-                            new OperatorClass(IndexMethod.GIN, name, true),
-                            type,
-                            "btree_gin");
-            add(all,
-                            new OperatorClass(IndexMethod.GIST, "gist_" + name, true),
-                            type,
-                            "btree_gist");
+            add(all, new OperatorClass(IndexMethod.GIN, name, true), type, "btree_gin");
+            add(all, new OperatorClass(IndexMethod.GIST, "gist_" + name, true), type, "btree_gist");
         }
     }
 
     private static void addDefaults(
             List<Entry> all, IndexMethod method, String suffix, String types) {
         for (String type : types.split(", ", -1))
-            add(all,
-                            new OperatorClass(method, type.replace("any", "") + suffix, true),
-                            type,
-                            "");
+            add(all, new OperatorClass(method, type.replace("any", "") + suffix, true), type, "");
     }
 
     private static void addOptional(
             List<Entry> all, IndexMethod method, String extension, String entries) {
         for (String entry : entries.split(", ", -1)) {
             String[] words = entry.split(" ", -1);
-            add(all,
-                            new OperatorClass(method, words[0], false),
-                            words[1],
-                            extension);
+            add(all, new OperatorClass(method, words[0], false), words[1], extension);
         }
     }
 
     /// The extension that the class of an index comes from.
-    public static Optional<InstalledExtension> extensionOf(OperatorClass operatorClass, SqlCatalog catalog) {
+    public static Optional<InstalledExtension> extensionOf(
+            OperatorClass operatorClass, SqlCatalog catalog) {
         return find(operatorClass.method(), operatorClass.name())
-                .flatMap(entry -> catalog.objects(InstalledExtension.class).stream().filter(installed -> installed.name().equals(entry.extension())).findFirst());
+                .flatMap(entry ->
+                        catalog.objects(InstalledExtension.class).stream()
+                                .filter(installed -> installed.name().equals(entry.extension()))
+                                .findFirst());
     }
 
     public static Optional<Entry> find(IndexMethod method, String name) {
@@ -175,7 +172,10 @@ public final class OperatorClasses {
             case "gin jsonb_ops" -> new JsonTokens(true);
             case "gin jsonb_path_ops" -> new JsonTokens(false);
             case "gin gin_trgm_ops", "gist gist_trgm_ops" -> new TrigramTokens();
-            default -> operatorClass.name().matches("(\\w*point|box|poly|circle)_ops") ? new NoTokens() : new WholeValueTokens();
+            default ->
+                    operatorClass.name().matches("(\\w*point|box|poly|circle)_ops")
+                            ? new NoTokens()
+                            : new WholeValueTokens();
         };
     }
 }

@@ -30,7 +30,8 @@ final class SortGrammar {
                 in.current().isName() && !atNullsOrder(in) ? NameGrammar.qualified(in) : null;
         // They size the signatures of GiST, which an inverted index does not have.
         if (operatorClass != null && in.at("(")) {
-            if (!in.following().value().equals("siglen")) throw in.unsupported("an operator class with parameters");
+            if (!in.following().value().equals("siglen"))
+                throw in.unsupported("an operator class with parameters");
             var _ = OptionGrammar.assignments(in);
         }
         boolean descending = descending(in);

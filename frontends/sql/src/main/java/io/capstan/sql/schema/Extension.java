@@ -19,7 +19,11 @@ public enum Extension {
             "1.6",
             "text similarity measurement and index searching based on trigrams",
             "similarity word_similarity strict_word_similarity show_trgm show_limit set_limit"),
-    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", "crypt digest gen_random_bytes gen_salt hmac"),
+    PGCRYPTO(
+            "pgcrypto",
+            "1.3",
+            "cryptographic functions",
+            "crypt digest gen_random_bytes gen_salt hmac"),
     PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", ""),
     UNACCENT("unaccent", "1.1", "text search dictionary that removes accents", "unaccent"),
     UUID_OSSP(

@@ -32,7 +32,9 @@ public record InstalledExtension(int oid, int schemaOid, String name, String ver
 
     @Override
     public List<Integer> partOids() {
-        return name.equals(Extension.UNACCENT.sqlName()) ? List.of(SearchDictionary.UNACCENT_OID) : List.of();
+        return name.equals(Extension.UNACCENT.sqlName())
+                ? List.of(SearchDictionary.UNACCENT_OID)
+                : List.of();
     }
 
     @Override

@@ -47,7 +47,9 @@ public record SearchConfiguration(int oid, int schemaOid, String name, List<Mapp
     public List<Dependency> dependencies() {
         return mappings.stream()
                 .map(Mapping::dictionaryOid)
-                .filter(dictionary -> dictionary >= SqlCatalog.FIRST_USER_OID || dictionary == SearchDictionary.UNACCENT_OID)
+                .filter(dictionary ->
+                        dictionary >= SqlCatalog.FIRST_USER_OID
+                                || dictionary == SearchDictionary.UNACCENT_OID)
                 .distinct()
                 .map(Dependency::on)
                 .toList();

@@ -1,8 +1,6 @@
 package io.capstan.sql.search;
 
 import io.capstan.sql.search.Trigrams.Trigram;
-import io.capstan.sql.type.SqlType;
-import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.util.LinkedHashSet;
 import java.util.List;

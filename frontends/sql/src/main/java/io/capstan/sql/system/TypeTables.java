@@ -144,11 +144,19 @@ final class TypeTables {
 
     private static SystemTable<?> pgLanguage() {
         record Language(int oid, String name) {}
-        return inPgCatalog("pg_language", 2612, _ -> Stream.of(new Language(Oids.INTERNAL_LANGUAGE, "internal"), new Language(RoutineTables.SQL_LANGUAGE, "sql"), new Language(RoutineTables.PLPGSQL_LANGUAGE, "plpgsql")))
- .column("oid", OID, Language::oid) .column("lanname", NAME, Language::name)
+        return inPgCatalog(
+                        "pg_language",
+                        2612,
+                        _ ->
+                                Stream.of(
+                                        new Language(Oids.INTERNAL_LANGUAGE, "internal"),
+                                        new Language(RoutineTables.SQL_LANGUAGE, "sql"),
+                                        new Language(RoutineTables.PLPGSQL_LANGUAGE, "plpgsql")))
+                .column("oid", OID, Language::oid)
+                .column("lanname", NAME, Language::name)
                 .constant("lanowner", OID, Oids.OWNER)
                 .column("lanispl", BOOL, row -> row.oid() == RoutineTables.PLPGSQL_LANGUAGE)
- .column("lanpltrusted", BOOL, row -> row.oid() != Oids.INTERNAL_LANGUAGE)
+                .column("lanpltrusted", BOOL, row -> row.oid() != Oids.INTERNAL_LANGUAGE)
                 .constant("lanplcallfoid", OID, 0)
                 .constant("laninline", OID, 0)
                 .constant("lanvalidator", OID, 0)

@@ -129,7 +129,12 @@ public final class ObjectUses {
         for (IndexDefinition index : table.indexes()) {
             for (IndexDefinition.Part part : index.parts())
                 OperatorClasses.extensionOf(part.operatorClass(), names.catalog())
-                        .ifPresent(extension -> add(table, ObjectUse.Part.INDEX, index.oid(), List.of(extension.oid())));
+                        .ifPresent(extension ->
+                                add(
+                                        table,
+                                        ObjectUse.Part.INDEX,
+                                        index.oid(),
+                                        List.of(extension.oid())));
             var _ =
                     index.mapExpressions(expression -> {
                         add(table, ObjectUse.Part.INDEX, index.oid(), usedBy(table, expression));

@@ -48,7 +48,10 @@ final class ArrayParser {
             long lower = bounds.group(1) == null ? 1 : Long.parseLong(bounds.group(1));
             long length = Long.parseLong(bounds.group(2)) - lower + 1;
             require(lower == (int) lower && length == (int) length);
-if (length < 1) throw new SqlException(SqlState.ARRAY_SUBSCRIPT_ERROR, "upper bound cannot be less than lower bound");
+            if (length < 1)
+                throw new SqlException(
+                        SqlState.ARRAY_SUBSCRIPT_ERROR,
+                        "upper bound cannot be less than lower bound");
             dimensions.add(new ArrayValue.Dimension((int) lower, (int) length));
             ValueLimits.checkDimensions(dimensions.size());
             at = bounds.end();

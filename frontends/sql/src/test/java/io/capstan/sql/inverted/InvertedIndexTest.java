@@ -32,7 +32,10 @@ final class InvertedIndexTest {
     @Test
     void theKeysOfTokensNeverChange() {
         var keys = new TokenKeys(7, 1);
-        List<Bytes> tokens = new ArrayList<>(new JsonTokens(true).tokens(SqlType.JSONB, JsonParser.parse("{\"a\": [1.0]}")));
+        List<Bytes> tokens =
+                new ArrayList<>(
+                        new JsonTokens(true)
+                                .tokens(SqlType.JSONB, JsonParser.parse("{\"a\": [1.0]}")));
         tokens.addAll(List.of(Bytes.wrap(new byte[] {1, 0}), Bytes.utf8("w".repeat(129))));
 
         assertThat(keys.keys(tokens).stream().map(key -> key.hex().replace("77".repeat(128), " ")))

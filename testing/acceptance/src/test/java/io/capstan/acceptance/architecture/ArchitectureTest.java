@@ -244,7 +244,7 @@ class ArchitectureTest {
                     .and(not(resideInAnyPackage("java.util.concurrent..", "java.util.logging..")))
                     .and(not(PurityRules.environmentTypes()))
                     .or(belongToAnyOf(Normalizer.class))
-.or(PurityRules.primitivesAndArrays())
+                    .or(PurityRules.primitivesAndArrays())
                     .as("the JDK's plain data types and Capstan");
 
     private static ArchRule importRule(String module, Collection<String> mayImport) {

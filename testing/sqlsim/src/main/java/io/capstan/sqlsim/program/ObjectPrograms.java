@@ -19,13 +19,20 @@ public final class ObjectPrograms {
         TRIGGER_REPLACED,
         LABEL_ADDED,
         LABEL_RENAMED,
-        LABEL_USED
+        LABEL_USED,
+        DOCUMENT_FOUND,
+        INVERTED_INDEX_BUILT
     }
 
     private ObjectPrograms() {}
 
     public static List<Program> all() {
         return List.of(
-                new Parcels(), new Rankings(), new Permits(), new AuditedPrices(), new Tickets());
+                new Parcels(),
+                new Rankings(),
+                new Permits(),
+                new AuditedPrices(),
+                new Tickets(),
+                new Articles());
     }
 }

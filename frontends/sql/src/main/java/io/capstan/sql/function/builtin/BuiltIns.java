@@ -54,7 +54,7 @@ public final class BuiltIns {
         BitFunctions.register(registry);
         UnicodeFunctions.register(registry);
         NetworkFunctions.register(registry);
-        
+
         MoneyFunctions.register(registry);
         CryptoFunctions.register(registry);
         PatternFunctions.register(registry);
@@ -73,9 +73,9 @@ public final class BuiltIns {
         TextSearchFunctions.register(registry);
         GenerateSeries.register(registry);
         // After JSON, whose named functions are aliases of all operators so far.
-RangeFunctions.register(registry);
-ShapeFunctions.register(registry);
-Aggregates.register(registry);
+        RangeFunctions.register(registry);
+        ShapeFunctions.register(registry);
+        Aggregates.register(registry);
         WindowFunctions.register(registry);
     }
 }

@@ -167,8 +167,10 @@ public final class DateTimeFunctions {
     private static Object makeInstant(Arguments a) {
         String zone = a.textOr(6, "");
         if (zone.matches("\\d.*"))
-    throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid input syntax for type numeric time zone: \"" + zone + "\"");
-if (zone.startsWith("+") || zone.startsWith("-"))
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "invalid input syntax for type numeric time zone: \"" + zone + "\"");
+        if (zone.startsWith("+") || zone.startsWith("-"))
             return TextFormat.parse(
                     SqlType.TIMESTAMPTZ,
                     DateTimeText.timestamp(makeTimestamp(a), null) + " " + zone,

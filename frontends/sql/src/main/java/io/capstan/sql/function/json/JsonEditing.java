@@ -88,11 +88,13 @@ public final class JsonEditing {
     }
 
     private static ArrayValue flat(ArrayValue texts) {
-    if (texts.dimensions().size() > 1) throw new SqlException(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
-    return texts;
-}
+        if (texts.dimensions().size() > 1)
+            throw new SqlException(
+                    SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
+        return texts;
+    }
 
-private static Json concatenate(Json a, Json b) {
+    private static Json concatenate(Json a, Json b) {
         if (a instanceof JsonObject left && b instanceof JsonObject right)
             return left.edit(members -> members.putAll(right.members()));
         var items = new ArrayList<>(JsonContainment.itemsOrSelf(a));

@@ -1,8 +1,6 @@
 package io.capstan.sql.function.search;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.search.SearchSession;

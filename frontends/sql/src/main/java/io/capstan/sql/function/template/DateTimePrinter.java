@@ -85,7 +85,8 @@ final class DateTimePrinter {
             case "A.M.", "P.M." -> part.inCase(hour % 24 < 12 ? "A.M." : "P.M.");
             case "TZ" -> part.inCase(zoneName.get());
             case "YYYY", "YYY", "YY", "Y" -> year(part, year);
-            case "Y,YYY" -> year / 1000 + "," + Integers.padded(year % 1000, 3) + ordinal(part, year);
+            case "Y,YYY" ->
+                    year / 1000 + "," + Integers.padded(year % 1000, 3) + ordinal(part, year);
             case "MM" -> number(part, month, 2);
             case "DD" -> number(part, day, day < 0 ? 1 : 2);
             default -> printCalendarField(part);
@@ -157,10 +158,10 @@ final class DateTimePrinter {
 
     private static String number(TemplatePart part, long value, int width) {
         return Integers.padded(value, part.unpadded() ? 1 : width) + ordinal(part, value);
-}
+    }
 
-private static String ordinal(TemplatePart part, long value) {
-if (part.ordinal().isEmpty()) return "";
+    private static String ordinal(TemplatePart part, long value) {
+        if (part.ordinal().isEmpty()) return "";
         int last = (int) Math.abs(value % 10);
         String suffix =
                 List.of("th", "st", "nd", "rd")

@@ -58,7 +58,10 @@ public final class ByteaFunctions {
                                         a.int8(2) - 1,
                                         a.int4Or(3, a.bytes(1).length()))));
         Encodings.register(registry);
-registry.forTypes("int2", "int4", "int8", "float4", "float8").scalar("Tsend(T) bytea", a -> BinaryFormat.encode(a.type(0), a.value(0), a.context()));
+        registry.forTypes("int2", "int4", "int8", "float4", "float8")
+                .scalar(
+                        "Tsend(T) bytea",
+                        a -> BinaryFormat.encode(a.type(0), a.value(0), a.context()));
         registry.scalar("md5(text) text", a -> digest("MD5", Bytes.utf8(a.text(0))).hex());
         registry.scalar("md5(bytea) text", a -> digest("MD5", a.bytes(0)).hex());
         for (int bits : List.of(224, 256, 384, 512))

@@ -24,7 +24,9 @@ final class Encodings {
     private Encodings() {}
 
     static void register(FunctionRegistry registry) {
-registry.scalar("length(bytea, name) int4", a -> (long) Texts.length(decode(a.bytes(0), a.text(1))));
+        registry.scalar(
+                "length(bytea, name) int4",
+                a -> (long) Texts.length(decode(a.bytes(0), a.text(1))));
         registry.scalar("convert_to(text, name) bytea", a -> encode(a.text(0), a.text(1)));
         registry.scalar("convert_from(bytea, name) text", a -> decode(a.bytes(0), a.text(1)));
         registry.scalar(

@@ -18,7 +18,12 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
         implements SettingDefinition {
     private static final int MAX = Integer.MAX_VALUE;
     private static final List<String> PLANNER_METHODS =
-            List.of("enable_bitmapscan", "enable_hashjoin", "enable_mergejoin", "enable_nestloop", "enable_seqscan");
+            List.of(
+                    "enable_bitmapscan",
+                    "enable_hashjoin",
+                    "enable_mergejoin",
+                    "enable_nestloop",
+                    "enable_seqscan");
 
     static List<TuningSetting> all() {
         return Stream.of(switches(), planner(), resources(), durability(), maintenance(), network())

@@ -107,6 +107,10 @@ final class BoundTrigger {
     }
 
     boolean firesFor(WriteOperation operation, Collection<String> assigned, boolean isReplica) {
+        if (builtIn != null
+                && operation == WriteOperation.UPDATE
+                && BuiltInTriggers.ignores(builtIn, definition.action().arguments(), assigned))
+            return false;
         return definition.firing().includes(isReplica)
                 && definition.event().includes(operation)
                 && (operation != WriteOperation.UPDATE

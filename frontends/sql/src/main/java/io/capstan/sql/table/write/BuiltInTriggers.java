@@ -9,11 +9,17 @@ import io.capstan.sql.function.search.VectorTrigger;
 import io.capstan.sql.schema.BuiltInTrigger;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.ValueEncoding;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Runs each [BuiltInTrigger].
 final class BuiltInTriggers {
+    /// The arguments before it name the column of the vector, and the configuration.
+    private static final int FIRST_TEXT_COLUMN = 2;
+
     private BuiltInTriggers() {}
 
     static @Nullable RecordValue call(
@@ -25,6 +31,15 @@ final class BuiltInTriggers {
             case TSVECTOR_UPDATE_TRIGGER_COLUMN ->
                     new VectorTrigger(call, context.functions()).fire(true);
         };
+    }
+
+    /// Whether an UPDATE that sets only these columns leaves the function nothing to do.
+    static boolean ignores(
+            BuiltInTrigger function, List<String> arguments, Collection<String> assigned) {
+        return function != BuiltInTrigger.SUPPRESS_REDUNDANT_UPDATES_TRIGGER
+                && arguments.size() > FIRST_TEXT_COLUMN
+                && Collections.disjoint(
+                        arguments.subList(FIRST_TEXT_COLUMN, arguments.size()), assigned);
     }
 
     /// It compares what would be stored, so `1.0` differs from `1.00`.

@@ -23,8 +23,8 @@ public final class JsonParser {
     private int at;
     private long bytes;
 
-/// Keys are decoded for `json` too.
-private boolean inKey;
+    /// Keys are decoded for `json` too.
+    private boolean inKey;
 
     private JsonParser(String text, @Nullable List<Map.Entry<String, String>> children) {
         this.text = text;
@@ -35,8 +35,10 @@ private boolean inKey;
         return new JsonParser(text, null).document();
     }
 
-    /// The type `json` keeps its text, so it also takes escapes and numbers that `jsonb` cannot hold.
-public static String validate(String text) { children(text);
+    /// The type `json` keeps its text, so it also takes escapes and numbers that `jsonb` cannot
+    /// hold.
+    public static String validate(String text) {
+        children(text);
         return text;
     }
 
@@ -70,7 +72,8 @@ public static String validate(String text) { children(text);
         Matcher number = NUMBER.matcher(text).region(at, text.length());
         require(number.lookingAt(), "a JSON value");
         at = number.end();
-        return new Json.Numeric(children == null ? Numerics.parseDecimal(number.group()) : BigDecimal.ZERO);
+        return new Json.Numeric(
+                children == null ? Numerics.parseDecimal(number.group()) : BigDecimal.ZERO);
     }
 
     private Json object(int depth) {
@@ -79,8 +82,8 @@ public static String validate(String text) { children(text);
             require(members.isEmpty() || accept(","), "\",\" or \"}\"");
             require(accept("\""), "a string");
             inKey = true;
-String key = restOfString();
-inKey = false;
+            String key = restOfString();
+            inKey = false;
             require(accept(":"), "\":\"");
             members.put(key, child(key, depth));
         }
@@ -126,7 +129,7 @@ inKey = false;
     private int unicodeEscape() {
         char first = codeUnit();
         if (children != null && !inKey) return first;
-if (first == 0)
+        if (first == 0)
             throw new SqlException(
                             SqlState.UNTRANSLATABLE_CHARACTER,
                             "unsupported Unicode escape sequence")

@@ -37,12 +37,14 @@ public final class Floats {
         if (!Double.isFinite(value.doubleValue())) return shortest;
         if (value.doubleValue() == 0) return shortest.startsWith("-") ? "-0" : "0";
         // Java prints two digits even for the smallest numbers, which one identifies.
-double size = Math.abs(value.doubleValue());
-if (size <= (value instanceof Float ? 7 * Float.MIN_VALUE : 20 * Double.MIN_VALUE)) {
-    String digit = format(value, 1);
-    if (value instanceof Float ? Float.valueOf(digit).equals(value) : Double.valueOf(digit).equals(value)) return digit;
-}
-return layOut(
+        double size = Math.abs(value.doubleValue());
+        if (size <= (value instanceof Float ? 7 * Float.MIN_VALUE : 20 * Double.MIN_VALUE)) {
+            String digit = format(value, 1);
+            if (value instanceof Float
+                    ? Float.valueOf(digit).equals(value)
+                    : Double.valueOf(digit).equals(value)) return digit;
+        }
+        return layOut(
                 withoutTie(new BigDecimal(shortest).stripTrailingZeros(), value),
                 value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS);
     }

@@ -21,9 +21,10 @@ public final class TimeZones {
                     "(?:[a-zA-Z]*+|<[^>]*+>)([+-]?)(\\d{1,2})(?::([0-5]\\d))?(?::([0-5]\\d))?");
 
     /// Such as `CET-1CEST,M3.5.0,M10.5.0/3`.
-private static final Pattern OWN_RULES = Pattern.compile("[a-zA-Z]{3,}+[+-]?\\d[\\d:]*+[a-zA-Z]{3,}+[-+\\d:]*+(,.*)?");
+    private static final Pattern OWN_RULES =
+            Pattern.compile("[a-zA-Z]{3,}+[+-]?\\d[\\d:]*+[a-zA-Z]{3,}+[-+\\d:]*+(,.*)?");
 
-private static final List<String> REGIONS =
+    private static final List<String> REGIONS =
             ZoneId.getAvailableZoneIds().stream().sorted(String.CASE_INSENSITIVE_ORDER).toList();
 
     private TimeZones() {}
@@ -80,8 +81,9 @@ private static final List<String> REGIONS =
 
     private static Optional<ZoneId> posix(String name) {
         Matcher matcher = POSIX.matcher(name);
-        if (OWN_RULES.matcher(name).matches()) throw SqlException.unsupported("a time zone with its own rules for summer time");
-if (!matcher.matches()) return Optional.empty();
+        if (OWN_RULES.matcher(name).matches())
+            throw SqlException.unsupported("a time zone with its own rules for summer time");
+        if (!matcher.matches()) return Optional.empty();
         int seconds = 0;
         for (int group = 2; group <= 4; group++)
             seconds =

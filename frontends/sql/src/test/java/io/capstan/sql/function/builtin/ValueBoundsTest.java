@@ -12,14 +12,24 @@ final class ValueBoundsTest {
 
     @Test
     void aPathOfTooManyPartsIsRefused() {
-        for (String text : List.of("'$' || repeat('.a', 251)", "repeat('(', 9999) || '$'", "repeat('-', 9999) || '$'", "repeat('$[', 9999)", "'1' || repeat('+1', 9999)"))
-            assertThat(database.outcome("SELECT (" + text + ")::jsonpath")).as(text).isEqualTo("54001");
+        for (String text :
+                List.of(
+                        "'$' || repeat('.a', 251)",
+                        "repeat('(', 9999) || '$'",
+                        "repeat('-', 9999) || '$'",
+                        "repeat('$[', 9999)",
+                        "'1' || repeat('+1', 9999)"))
+            assertThat(database.outcome("SELECT (" + text + ")::jsonpath"))
+                    .as(text)
+                    .isEqualTo("54001");
     }
 
     @Test
     void theDeepestPathRunsOnTheDeepestDocument() {
-        assertThat(database.rows("SELECT (repeat('[', 200) || '1' || repeat(']', 200))::jsonb @? ('$.**{200}' || repeat('?(exists(@', 124) || repeat('))', 124))::jsonpath::text::jsonpath"))
-            .containsExactly("t");
+        assertThat(
+                        database.rows(
+                                "SELECT (repeat('[', 200) || '1' || repeat(']', 200))::jsonb @? ('$.**{200}' || repeat('?(exists(@', 124) || repeat('))', 124))::jsonpath::text::jsonpath"))
+                .containsExactly("t");
     }
 
     @Test

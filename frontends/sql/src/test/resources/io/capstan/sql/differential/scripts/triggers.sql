@@ -392,3 +392,17 @@ create or replace trigger d before insert on d for each row execute function ddl
 insert into d values (1);
 select tgfoid::regproc, proname from pg_trigger join pg_proc p on p.oid = tgfoid where tgname = 'z';
 select pg_relation_is_updatable('shouted', true), pg_relation_is_updatable('shouted', false);
+
+-- Built-in triggers keep a column of text search current.
+create table notes (id int, title varchar(20), body text, language regconfig, words tsvector);
+create trigger words before insert or update on notes for each row execute function tsvector_update_trigger(words, 'pg_catalog.english', title, body);
+insert into notes values (1, 'The cats', 'are sleeping', 'simple'), (2, null, 'Dogs', null) returning words;
+update notes set words = 'kept' returning words;
+update notes set body = 'woke up' where id = 1 returning words;
+create or replace trigger words before update on notes for each row execute function tsvector_update_trigger_column(words, language, body);
+update notes set body = 'are running' where id = 1 returning words;
+update notes set body = '';
+create or replace trigger words before update on notes for each row execute function tsvector_update_trigger(words, english, body);
+update notes set body = '';
+create or replace trigger words before update on notes for each row execute function tsvector_update_trigger(words, 'pg_catalog.english', body, id);
+update notes set body = '';
