@@ -6,7 +6,7 @@
 
 . "$root/scripts/bench/sql/workloads.sh"
 # `load` comes last, because a node is busy with the rows that it drops for minutes afterwards.
-all_works='select-only tpcb-like sysbench orders large analytic load'
+all_works='select-only tpcb-like sysbench orders large analytic plpgsql trigger load'
 
 rate_of() { # NAME, with pgbench's report as input
     awk -v name="$1" '/^tps/ { printf "%s\tper second\t%.0f\n", name, $3; found = 1 } END { exit !found }'
@@ -101,3 +101,25 @@ prepare_analytic() {
 
 measure_analytic() { time_queries analytic "$1" "$2" "$workloads/analytic/queries.sql"; }
 check_analytic() { :; }
+
+# plpgsql: a loop of arithmetic, a recursion, and a loop of queries.
+prepare_plpgsql() {
+    query "$1" 'select from revisions limit 1' >/dev/null 2>&1 || run_sql "$1" -f "$workloads/routines/schema.sql"
+}
+
+measure_plpgsql() { time_queries plpgsql "$1" "$2" "$workloads/routines/plpgsql.sql"; }
+check_plpgsql() { :; }
+
+# trigger: updates of single rows, whose row trigger changes the row and keeps the old one in another table.
+prepare_trigger() {
+    prepare_plpgsql "$1"
+    query "$1" 'create trigger keeps_revision before update on documents for each row execute function keep_revision()'
+}
+
+measure_trigger() {
+    pgbench -n -c 16 -M prepared --max-tries 100 -f "$workloads/routines/trigger.sql" -T "$2" "$1" | rate_of 'row trigger'
+}
+
+check_trigger() {
+    [ "$(query "$1" 'select sum(revision) = (select count(*) from revisions) from documents')" = t ] || fail "revisions are missing"
+}

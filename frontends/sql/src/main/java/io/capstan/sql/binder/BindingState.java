@@ -2,10 +2,14 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.ArrayComparison;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.Conjunct;
 import io.capstan.sql.plan.Planner;
@@ -337,6 +341,21 @@ final class BindingState {
         Scope root = scope;
         while (root.parent() != null) root = root.parent();
         return root == scopeOfVariables ? variables : null;
+    }
+
+    /// Notes the user's operator that `value` applies, if it is such an expression.
+    Expression noteOperator(Expression value) {
+        ResolvedCall function =
+                value instanceof Call call
+                        ? call.function()
+                        : value instanceof ArrayComparison any ? any.operator() : null;
+        if (function != null
+                && function.definition().body() instanceof UserRoutine.OperatorBody body) {
+            noteObject(body.identity().oid());
+            noteRoutine(function.volatility());
+            if (function.volatility() == Volatility.VOLATILE) noteVolatileCall();
+        }
+        return value;
     }
 
     /// The statement may call a routine that a user has defined.

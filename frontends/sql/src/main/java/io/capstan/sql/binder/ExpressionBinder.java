@@ -34,7 +34,12 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     Coercions coercions() {
-        return state.coercions;
+        // A view finds its operators in its own names.
+        Coercions usual = state.coercions;
+        return scope.namespace().equals(usual.namespace())
+                ? usual
+                : new Coercions(
+                        scope.namespace(), usual.parameters(), usual.slots(), usual.typeUses());
     }
 
     Operand operand(Expr expr) {
@@ -97,7 +102,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     Expression bind(Expr expr) {
         state.descend(1);
         try {
-            Expression value = bindNode(expr);
+            Expression value = state.noteOperator(bindNode(expr));
             state.viewText(scope).ifPresent(text -> text.meaning.noteValue(expr, value, scope));
             return clause == Clause.WHERE ? value : calls.asGroupKey(value);
         } catch (SqlException e) {

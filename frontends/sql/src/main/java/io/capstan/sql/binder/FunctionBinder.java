@@ -14,6 +14,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.SpreadCall;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.Extension;
@@ -104,7 +105,7 @@ record FunctionBinder(ExpressionBinder binder) {
         var routines = new RoutineBinder(binder, call);
         List<List<UserRoutine>> candidates = routines.candidates();
         List<Operand> operands =
-                candidates.isEmpty()
+                candidates.isEmpty() && !routines.passesArray()
                         ? binder.operands(NamedArguments.inOrder(call))
                         : routines.operands();
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
@@ -135,7 +136,7 @@ record FunctionBinder(ExpressionBinder binder) {
                 resultColumns.apply(
                         routine != null
                                 ? routine.function()
-                                : functions().function(name, Operand.types(operands)));
+                                : builtIn(name, Operand.types(operands), routines.passesArray()));
         checkSyntax(call, function.kind());
         List<Expression> arguments = binder.coercions().arguments(function, operands);
         FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;
@@ -151,6 +152,13 @@ record FunctionBinder(ExpressionBinder binder) {
             case AGGREGATE -> aggregate(call, function, arguments, filter, mark);
             case WINDOW -> windowCall(call, function, arguments, filter);
         };
+    }
+
+    private ResolvedCall builtIn(String name, List<SqlType> arguments, boolean passesArray) {
+        return (passesArray
+                        ? SpreadCall.of(functions(), name, arguments)
+                        : Optional.<ResolvedCall>empty())
+                .orElseGet(() -> functions().function(name, arguments));
     }
 
     /// `date(x)` means `x::date`.

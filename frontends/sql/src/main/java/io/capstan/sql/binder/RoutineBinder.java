@@ -6,9 +6,11 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.RoutineMatch;
 import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -40,6 +42,13 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                     "cannot pass more than %s arguments to a function",
                     MAX_ARGUMENTS);
         return binder.operands(call.arguments().stream().map(RoutineBinder::value).toList());
+    }
+
+    /// Whether the last argument has the keyword VARIADIC.
+    boolean passesArray() {
+        return !call.arguments().isEmpty()
+                && call.arguments().getLast() instanceof Expr.NamedArgument last
+                && last.isVariadicMark();
     }
 
     private static Expr value(Expr argument) {
@@ -106,7 +115,12 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                                 new SqlException(
                                         SqlState.DATATYPE_MISMATCH,
                                         "arguments declared polymorphic are not all alike"));
-        binder.state().noteRoutine(definition.volatility());
+        // An aggregate is always called immutable, whatever its functions do.
+        binder.state()
+                .noteRoutine(
+                        definition.kind() == FunctionKind.AGGREGATE
+                                ? Volatility.STABLE
+                                : definition.volatility());
         binder.state().noteObject(match.routine().identity().oid());
         if (binder.scope().namespace().viewOid() == 0)
             binder.state().needs.noteNamed(match.routine().identity().oid());

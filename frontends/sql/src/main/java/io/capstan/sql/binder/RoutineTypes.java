@@ -2,7 +2,6 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.relation.Namespace;
@@ -21,8 +20,7 @@ public final class RoutineTypes {
         String schema = type.name().schema();
         if (!type.array() && (schema == null || schema.equals("pg_catalog"))) {
             for (DeclaredType.Polymorphic polymorphic : DeclaredType.Polymorphic.values())
-                if (polymorphic.sqlName().equals(type.name().name()))
-                    throw SqlException.unsupported("a routine with polymorphic types");
+                if (polymorphic.sqlName().equals(type.name().name())) return polymorphic;
         }
         return new DeclaredType.Concrete(TypeResolver.resolve(type, names).withoutTypmod());
     }

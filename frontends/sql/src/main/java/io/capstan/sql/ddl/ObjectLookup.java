@@ -161,6 +161,9 @@ record ObjectLookup(SchemaEdit edit) {
             return missing(ifExists, undefinedRoutine(name, ifExists ? asWritten : call));
         }
         if (fits(name.kind(), found)) return Optional.of(found);
+        if (name.kind() == SchemaObjectKind.FUNCTION && found.kind() == SchemaObjectKind.AGGREGATE)
+            throw SqlErrors.of(
+                    SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function", found.name());
         throw name.kind() == SchemaObjectKind.AGGREGATE
                 ? SqlErrors.of(SqlState.WRONG_OBJECT_TYPE, "function %s is not an aggregate", call)
                 : SqlErrors.of(
@@ -194,6 +197,11 @@ record ObjectLookup(SchemaEdit edit) {
     }
 
     private static SqlException undefinedRoutine(ObjectName name, String call) {
+        if (name.kind() == SchemaObjectKind.OPERATOR)
+            return SqlErrors.of(
+                    SqlState.UNDEFINED_FUNCTION,
+                    "operator does not exist: %s",
+                    call.replaceFirst("(.*)\\((?:(.*), ?)?(.*)\\)", "$2 $1 $3").strip());
         return SqlErrors.of(
                 SqlState.UNDEFINED_FUNCTION, "%s %s does not exist", routineNoun(name), call);
     }

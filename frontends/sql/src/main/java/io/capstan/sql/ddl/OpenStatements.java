@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.CreateTrigger;
 import io.capstan.sql.syntax.CollationDdl;
+import io.capstan.sql.syntax.AggregateDdl;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
@@ -25,6 +26,8 @@ final class OpenStatements {
 
             // Routines
             case RoutineDdl routine -> new Routines(edit).run(routine);
+            case AggregateDdl.CreateAggregate create -> new Aggregates(edit, create).create();
+            case AggregateDdl.CreateOperator create -> new Operators(edit).create(create);
 
             // Triggers and views
             case CreateTrigger create -> new TriggerCreation(edit, create).run();

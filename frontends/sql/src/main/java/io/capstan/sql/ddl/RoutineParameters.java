@@ -15,6 +15,8 @@ import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Resolves and checks the parameters and the result of a new routine.
 final class RoutineParameters {
@@ -22,15 +24,15 @@ final class RoutineParameters {
     private static final int MAX_INPUTS = 100;
 
     private final SchemaEdit edit;
-    private final RoutineDdl.Create create;
+    private final boolean isProcedure;
     private final StatementBinder binder;
     private final List<Parameter> parameters = new ArrayList<>();
 
-    RoutineParameters(SchemaEdit edit, RoutineDdl.Create create) {
+    RoutineParameters(SchemaEdit edit, SchemaObjectKind kind, List<RoutineDdl.Parameter> list) {
         this.edit = edit;
-        this.create = create;
+        isProcedure = kind == SchemaObjectKind.PROCEDURE;
         binder = StatementBinder.forDefinitions(edit.context().names());
-        for (RoutineDdl.Parameter written : create.parameters()) parameters.add(resolve(written));
+        for (RoutineDdl.Parameter written : list) parameters.add(resolve(written));
         if (parameters.stream().filter(each -> each.mode().isInput()).count() > MAX_INPUTS)
             throw SqlErrors.of(
                     SqlState.TOO_MANY_ARGUMENTS,
@@ -50,7 +52,7 @@ final class RoutineParameters {
     private Parameter resolve(RoutineDdl.Parameter written) {
         DeclaredType type = type(written.type(), "type %s does not exist");
         Mode mode = written.mode();
-        boolean isProcedure = create.kind() == SchemaObjectKind.PROCEDURE;
+
         if (parameters.stream().anyMatch(each -> each.mode() == Mode.VARIADIC)
                 && (mode.isInput() || isProcedure))
             throw invalid(
@@ -102,16 +104,16 @@ final class RoutineParameters {
         }
     }
 
-    DeclaredType result() {
+    DeclaredType result(RoutineDdl.@Nullable TypeReference written) {
         List<Parameter> outputs =
                 parameters.stream().filter(each -> each.mode().isOutput()).toList();
-        boolean isProcedure = create.kind() == SchemaObjectKind.PROCEDURE;
+
         DeclaredType implied =
                 outputs.size() == 1 && !isProcedure
                         ? outputs.getFirst().type()
                         : new DeclaredType.Concrete(
                                 outputs.isEmpty() ? SqlType.VOID : SqlType.RECORD);
-        RoutineDdl.TypeReference written = create.result();
+
         if (written == null && outputs.isEmpty() && !isProcedure)
             throw invalid("function result type must be specified");
         DeclaredType result =
@@ -121,24 +123,30 @@ final class RoutineParameters {
                     "function result type must be "
                             + implied.asType().displayName()
                             + " because of OUT parameters");
-        requireDetermined(result);
-        outputs.forEach(output -> requireDetermined(output.type()));
+        List<DeclaredType> inputs =
+                parameters.stream()
+                        .filter(each -> each.mode().isInput())
+                        .map(Parameter::type)
+                        .toList();
+        Stream.concat(Stream.of(result), outputs.stream().map(Parameter::type))
+                .forEach(type ->
+                        requireDetermined(type, inputs, "cannot determine result data type"));
         return result;
     }
 
-    private void requireDetermined(DeclaredType result) {
+    static void requireDetermined(
+            DeclaredType result, List<DeclaredType> inputTypes, String message) {
         if (!(result instanceof DeclaredType.Polymorphic wanted)
                 || wanted == DeclaredType.Polymorphic.ANY) return;
-        if (parameters.stream()
-                .anyMatch(each ->
-                        each.mode().isInput()
-                                && each.type() instanceof DeclaredType.Polymorphic given
+        if (inputTypes.stream()
+                .anyMatch(type ->
+                        type instanceof DeclaredType.Polymorphic given
                                 && given.allowsCasts() == wanted.allowsCasts())) return;
         String inputs =
                 wanted.allowsCasts()
                         ? "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange"
                         : "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange";
-        throw invalid("cannot determine result data type")
+        throw invalid(message)
                 .withDetail(
                         "A result of type "
                                 + result.asType().displayName()
@@ -149,5 +157,11 @@ final class RoutineParameters {
 
     static SqlException invalid(String message) {
         return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
+    }
+
+    static boolean isPseudoType(DeclaredType type) {
+        return type == DeclaredType.Polymorphic.ANY
+                || (type instanceof DeclaredType.Concrete(SqlType concrete)
+                        && !concrete.isStorable());
     }
 }

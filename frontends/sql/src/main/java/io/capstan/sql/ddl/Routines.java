@@ -45,7 +45,7 @@ record Routines(SchemaEdit edit) {
                 clauses.applyTo(
                         RoutineOptions.usual(create.returnsSet()), create.returnsSet(), session());
         RoutineDefinition.Body body = body(create, clauses);
-        var parameters = new RoutineParameters(edit, create);
+        var parameters = new RoutineParameters(edit, create.kind(), create.parameters());
         var wanted =
                 new RoutineDefinition(
                         0,
@@ -53,16 +53,13 @@ record Routines(SchemaEdit edit) {
                         create.name().name(),
                         create.kind(),
                         parameters.all(),
-                        parameters.result(),
+                        parameters.result(create.result()),
                         create.returnsSet(),
                         body,
                         options,
                         dependencies(parameters.usedObjects().stream(), 0));
         requireTypesOfLanguage(wanted);
-        SchemaObject old = new ObjectLookup(edit).withNameOf(wanted).orElse(null);
-        if (old != null) requireReplaceable(old, wanted, create.orReplace());
-        RoutineDefinition routine = wanted.withOid(old == null ? edit.newId() : old.oid());
-        edit.put(routine);
+        RoutineDefinition routine = store(wanted, create.orReplace());
         List<Integer> used = session().validate(routine.oid());
         if (!used.isEmpty())
             edit.put(
@@ -72,6 +69,15 @@ record Routines(SchemaEdit edit) {
                             dependencies(
                                     Stream.concat(parameters.usedObjects().stream(), used.stream()),
                                     routine.oid())));
+    }
+
+    /// Gives the routine a new oid, or that of the one which it replaces.
+    RoutineDefinition store(RoutineDefinition wanted, boolean orReplace) {
+        SchemaObject old = new ObjectLookup(edit).withNameOf(wanted).orElse(null);
+        if (old != null) requireReplaceable(old, wanted, orReplace);
+        RoutineDefinition routine = wanted.withOid(old == null ? edit.newId() : old.oid());
+        edit.put(routine);
+        return routine;
     }
 
     private static List<SchemaObject.Dependency> dependencies(Stream<Integer> oids, int ownOid) {
@@ -115,25 +121,19 @@ record Routines(SchemaEdit edit) {
                     .withHint(
                             "The arguments of the trigger can be accessed through TG_NARGS and TG_ARGV instead.");
         DeclaredType result = routine.result();
-        if (isPseudoType(result)
+        if (RoutineParameters.isPseudoType(result)
                 && !result.is(SqlType.VOID)
                 && !result.is(SqlType.RECORD)
                 && !(isPlpgsql && routine.isTrigger()))
             throw refusal(isPlpgsql, "cannot return type ", result);
         for (Parameter parameter : routine.parameters())
-            if (isPseudoType(parameter.type())
+            if (RoutineParameters.isPseudoType(parameter.type())
                     && !(parameter.type().asType().kind() == TypeKind.RECORD
                             && (isPlpgsql || !parameter.mode().isInput())))
                 throw refusal(
                         isPlpgsql,
                         isPlpgsql ? "cannot accept type " : "cannot have arguments of type ",
                         parameter.type());
-    }
-
-    private static boolean isPseudoType(DeclaredType type) {
-        return type == DeclaredType.Polymorphic.ANY
-                || (type instanceof DeclaredType.Concrete(SqlType concrete)
-                        && !concrete.isStorable());
     }
 
     private static SqlException refusal(boolean isPlpgsql, String problem, DeclaredType type) {
@@ -201,7 +201,8 @@ record Routines(SchemaEdit edit) {
 
     private void alter(RoutineDdl.Alter alter) {
         SchemaObject found = new ObjectLookup(edit).require(alter.name());
-        if (!(found instanceof RoutineDefinition routine))
+        if (!(found instanceof RoutineDefinition routine)
+                || routine.kind() == SchemaObjectKind.AGGREGATE)
             throw SqlErrors.of(
                     SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function", found.name());
         edit.put(

@@ -12,6 +12,7 @@ public final class Accumulator {
         this.call = call;
         this.context = context;
         this.state = state;
+        state.begin(call, context);
     }
 
     /// Adds a row. The caller may reuse the array.

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What an aggregate function remembers of the rows that it has seen.
 public interface AggregateState {
+    /// Called once, before any row.
+    default void begin(ResolvedCall call, FunctionContext context) {}
+
     void add(Arguments row);
 
     /// Must not change the state: window functions ask after every row.

@@ -3,8 +3,10 @@ package io.capstan.sql.function;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
+import io.capstan.sql.type.UserType;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /// The type of a parameter or a result in a [Signature].
 public sealed interface DeclaredType {
@@ -64,12 +66,31 @@ public sealed interface DeclaredType {
     default SqlType asType() {
         return switch (this) {
             case Concrete(SqlType type) -> type;
-            case Polymorphic _ -> SqlType.UNKNOWN;
+            case Polymorphic type ->
+                    SqlType.of(
+                            TypeKind.VOID,
+                            new UserType.Opaque(
+                                    new UserType.Identity(
+                                            type.oid(),
+                                            0,
+                                            "pg_catalog",
+                                            type.sqlName(),
+                                            type == Polymorphic.ANY ? "\"any\"" : type.sqlName())));
         };
     }
 
     default boolean isArray() {
         return asType().hasElements();
+    }
+
+    default DeclaredType map(UnaryOperator<SqlType> change) {
+        return this instanceof Concrete(SqlType type) ? new Concrete(change.apply(type)) : this;
+    }
+
+    /// A type that fits, for checking a definition.
+    default SqlType example() {
+        if (this instanceof Concrete(SqlType type)) return type;
+        return isArray() ? SqlType.INT4.array() : SqlType.INT4;
     }
 
     /// For an array: the type of its elements.

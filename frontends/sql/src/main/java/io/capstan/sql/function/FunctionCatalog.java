@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// An immutable set of functions and operators. Its errors have no position; the binder adds it.
 public final class FunctionCatalog {
@@ -32,6 +33,11 @@ public final class FunctionCatalog {
         var all = new ArrayList<>(definitions);
         additions.accept(new FunctionRegistry(all));
         return new FunctionCatalog(all);
+    }
+
+    public FunctionCatalog withAll(List<FunctionDefinition> additions) {
+        return new FunctionCatalog(
+                Stream.concat(definitions.stream(), additions.stream()).toList());
     }
 
     public List<FunctionDefinition> definitions() {
@@ -70,7 +76,7 @@ public final class FunctionCatalog {
         List<SqlType> operands = List.of(left, right);
         List<SqlType> assumed =
                 List.of(left.isUnknown() ? right : left, right.isUnknown() ? left : right);
-        List<FunctionDefinition> best = Overloads.best(overloads(symbol), operands, assumed);
+        List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, assumed);
         if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
         String call = left.displayName() + " " + symbol + " " + right.displayName();
         UnsupportedFunctions.refuse("operator", symbol);
@@ -79,10 +85,22 @@ public final class FunctionCatalog {
 
     public ResolvedCall prefixOperator(String symbol, SqlType operand) {
         List<SqlType> operands = List.of(operand);
-        List<FunctionDefinition> best = Overloads.best(overloads(symbol), operands, operands);
+        List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, operands);
         if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
         throw unresolved(
                 "operator", best.isEmpty(), "", ": " + symbol + " " + operand.displayName());
+    }
+
+    /// `schema.symbol` also finds the built-in operators, since PostgreSQL has some of them in the
+    /// schema of an extension.
+    private List<FunctionDefinition> operators(String symbol) {
+        int dot = symbol.lastIndexOf('.');
+        if (dot < 0) return overloads(symbol);
+        return Stream.concat(
+                        overloads(symbol).stream(),
+                        overloads(symbol.substring(dot + 1)).stream()
+                                .filter(each -> !(each.body() instanceof UserRoutine.Body)))
+                .toList();
     }
 
     public List<FunctionDefinition> overloads(String name) {

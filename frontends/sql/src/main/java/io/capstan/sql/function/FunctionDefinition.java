@@ -11,7 +11,7 @@ public record FunctionDefinition(
         return signature.name();
     }
 
-    FunctionDefinition with(Signature other) {
+    public FunctionDefinition with(Signature other) {
         return new FunctionDefinition(other, volatility, isStrict, body);
     }
 

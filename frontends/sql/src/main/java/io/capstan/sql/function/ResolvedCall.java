@@ -57,15 +57,15 @@ public record ResolvedCall(
 
     /// The call as SQL, with the SQL of its arguments.
     public String sql(List<String> arguments) {
-        if (!(definition.body() instanceof UserRoutine.Body body))
-            return extensionPrefix()
-                    + Identifiers.quote(name())
-                    + "("
-                    + String.join(", ", arguments)
-                    + ")";
         List<String> written = new ArrayList<>(arguments);
-        if (body.identity().isVariadic()) written.add("VARIADIC " + written.removeLast());
-        return body.identity().sqlName() + "(" + String.join(", ", written) + ")";
+        UserRoutine.Identity routine =
+                definition.body() instanceof UserRoutine.Body body ? body.identity() : null;
+        if (routine != null ? routine.isVariadic() : definition.body() instanceof SpreadCall)
+            written.add("VARIADIC " + written.removeLast());
+        return (routine != null ? routine.sqlName() : extensionPrefix() + Identifiers.quote(name()))
+                + "("
+                + String.join(", ", written)
+                + ")";
     }
 
     /// The symbol of an operator, as stored text has it.

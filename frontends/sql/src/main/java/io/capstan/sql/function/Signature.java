@@ -35,6 +35,16 @@ public record Signature(
                 results);
     }
 
+    /// With one parameter without a name for each type.
+    public static Signature of(String name, List<DeclaredType> parameters, DeclaredType result) {
+        return new Signature(
+                name,
+                parameters.stream().map(type -> new Part("", type)).toList(),
+                parameters.size(),
+                false,
+                List.of(new Part("", result)));
+    }
+
     public boolean accepts(int argumentCount) {
         return argumentCount >= requiredCount && (isVariadic || argumentCount <= parameters.size());
     }

@@ -41,6 +41,19 @@ public record UserRoutine(
         }
     }
 
+    /// Calls the function behind an operator.
+    public record OperatorBody(Identity identity, FunctionDefinition function)
+            implements FunctionBody.Scalar, Body {
+        @Override
+        public @Nullable Object apply(Arguments arguments) {
+            return new ResolvedCall(
+                            function,
+                            arguments.call().argumentTypes(),
+                            arguments.call().resultType())
+                    .invoke(arguments.context(), arguments.all());
+        }
+    }
+
     public List<Signature.Part> parameters() {
         return definition.signature().parameters();
     }

@@ -164,14 +164,15 @@ final class ExpressionGrammar {
         if (!in.acceptPhrase("operator", "(")) {
             return in.next().value();
         }
-        // All operators are built in, also those that PostgreSQL has in an extension's schema.
+        String schema = "pg_catalog";
         while (in.current().isName()) {
-            in.next();
+            schema = in.next().value();
             in.expect(".");
         }
         boolean isOperator =
                 !in.at(Token.Kind.WORD) && !in.at("::") && Precedence.ahead(in) != Precedence.NONE;
-        String symbol = in.nextIf(isOperator).value();
+        String symbol =
+                (schema.equals("pg_catalog") ? "" : schema + ".") + in.nextIf(isOperator).value();
         in.expect(")");
         return symbol;
     }

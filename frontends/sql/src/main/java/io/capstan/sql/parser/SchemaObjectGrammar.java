@@ -28,6 +28,8 @@ final class SchemaObjectGrammar {
 
             // Routines
             case "function", "procedure" -> RoutineGrammar.create(in, orReplace);
+            case "aggregate" -> AggregateGrammar.aggregate(in, orReplace);
+            case "operator" -> orReplace ? null : AggregateGrammar.operator(in);
 
             // Triggers and views
             case "trigger", "constraint" -> TriggerGrammar.create(in, orReplace);
@@ -137,6 +139,7 @@ final class SchemaObjectGrammar {
     }
 
     static ObjectName name(Tokens in, SchemaObjectKind kind) {
+        if (kind == SchemaObjectKind.OPERATOR) return AggregateGrammar.existingOperator(in);
         int position = in.position();
         return switch (kind.naming()) {
             case IN_SCHEMA, IN_DATABASE, NONE -> ObjectName.of(kind, NameGrammar.qualified(in));

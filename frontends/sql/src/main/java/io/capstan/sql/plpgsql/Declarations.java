@@ -151,15 +151,7 @@ record Declarations(Compilation unit, Source in) {
     private SqlType rowType(List<String> parts) {
         String schema = parts.size() > 1 ? parts.get(parts.size() - 2) : null;
         return unit.names
-                .relation(schema, parts.getLast())
-                .map(table ->
-                        SqlType.rowOf(
-                                table.oid(),
-                                table.columns().stream()
-                                        .filter(column -> !column.hidden())
-                                        .map(column ->
-                                                new SqlType.Field(column.name(), column.type()))
-                                        .toList()))
+                .type(schema, parts.getLast())
                 .filter(type -> type.is(SqlType.RECORD))
                 .orElseThrow(() ->
                         SqlErrors.of(

@@ -202,7 +202,7 @@ record Loops(Compilation unit, Source in, Jump.Label label) {
         Jump.Label own = label;
         return call -> {
             Object value = array.evaluate(call);
-            SqlType type = array.type().withoutTypmod();
+            SqlType type = array.type().base();
             List<? extends @Nullable Object> parts =
                     parts(value, type, slice, destination.targets().getFirst().type(call));
             Jump jump = null;

@@ -142,9 +142,7 @@ public final class Program implements RoutineBody {
                         call.result,
                         type,
                         "returned record type does not match expected record type");
-        return type.isArray()
-                ? converter.convert(row, type.element(), type, call.functions())
-                : row;
+        return type.isDomain() ? converter.convert(row, type.base(), type, call.functions()) : row;
     }
 
     private static void requireReturn(Activation call, boolean returned, String kind) {

@@ -136,9 +136,7 @@ sealed interface Target {
                     converter.convert(
                             value, type, rowType.fields().get(index).type(), call.functions());
             row.assign(
-                    call,
-                    new RecordValue(rowType.fields(), Arrays.asList(values)),
-                    rowType.withoutTypmod());
+                    call, new RecordValue(rowType.fields(), Arrays.asList(values)), rowType.base());
         }
     }
 
@@ -231,7 +229,7 @@ sealed interface Target {
     }
 
     private static SqlType arrayType(Target array, Activation call) {
-        SqlType type = array.type(call).withTypmod(array.type(call).typmod());
+        SqlType type = array.type(call).base();
         if (type.hasElements()) return type;
         throw SqlErrors.of(
                 SqlState.DATATYPE_MISMATCH,

@@ -49,8 +49,8 @@ public final class Converter {
     }
 
     private static @Nullable Object checked(RecordValue row, SqlType target, TypeContext context) {
-        return target.isArray()
-                ? Casts.find(target.element(), target, CastContext.ASSIGNMENT)
+        return target.isDomain()
+                ? Casts.find(target.base(), target, CastContext.ASSIGNMENT)
                         .orElseThrow()
                         .apply(row, context)
                 : row;

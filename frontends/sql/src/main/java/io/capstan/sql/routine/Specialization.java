@@ -1,6 +1,5 @@
 package io.capstan.sql.routine;
 
-import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.RoutineDefinition;
@@ -47,25 +46,22 @@ public record Specialization(
     public static Specialization forValidation(
             RoutineDefinition definition, CatalogNamespace names) {
         FunctionDefinition callable =
-                new CatalogRoutines(names.catalog(), List.of()).callable(definition).definition();
+                new CatalogRoutines(names.catalog(), names.functions())
+                        .callable(definition)
+                        .definition();
         List<SqlType> types =
                 callable.signature().parameters().stream()
-                        .map(part -> example(part.type()))
+                        .map(part -> part.type().example())
                         .toList();
         List<SqlType.Field> columns =
                 callable.signature().results().stream()
-                        .map(part -> new SqlType.Field(part.name(), example(part.type())))
+                        .map(part -> new SqlType.Field(part.name(), part.type().example()))
                         .toList();
         return of(
                 definition,
                 types,
                 definition.returnsOutputRow() ? SqlType.record(columns) : columns.getFirst().type(),
                 names);
-    }
-
-    private static SqlType example(DeclaredType declared) {
-        if (declared instanceof DeclaredType.Concrete(SqlType type)) return type;
-        return declared.isArray() ? SqlType.INT4.array() : SqlType.INT4;
     }
 
     public boolean isReadOnly() {

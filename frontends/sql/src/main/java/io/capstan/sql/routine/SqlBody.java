@@ -212,7 +212,7 @@ public final class SqlBody implements RoutineBody {
                     columns.size() == 1
                             && !routine.definition().isProcedure()
                             && columns.getFirst().type().is(SqlType.RECORD)
-                            && (columns.getFirst().type().relationOid() == 0
+                            && (columns.getFirst().type().userType() == null
                                     || columns.getFirst().type().is(result));
             if (!returnsFirstColumn && !result.fields().isEmpty())
                 checkColumns(columns, result.fields());

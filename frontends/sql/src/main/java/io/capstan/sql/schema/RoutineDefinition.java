@@ -8,12 +8,14 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A function or procedure. Its body is stored as text, which each session compiles for itself.
+/// A function, procedure or aggregate. Its body is stored as text, which each session compiles for
+/// itself.
 ///
 /// @param result for a set, the type of one value; `record` if several parameters are for output
 /// @param uses what its defaults and a standard body depend on
@@ -39,16 +41,34 @@ public record RoutineDefinition(
     public enum Language {
         SQL,
         STANDARD,
-        PLPGSQL;
+        PLPGSQL,
+        INTERNAL;
 
         /// As in `pg_language`.
         public String sqlName() {
-            return this == PLPGSQL ? "plpgsql" : "sql";
+            return (this == STANDARD ? SQL : this).name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /// The code of a routine.
-    public record Body(Language language, String text) {}
+    /// The code of a routine. Only an aggregate has an `aggregation`, and its language is
+    /// `INTERNAL`.
+    public record Body(Language language, String text, @Nullable Aggregation aggregation) {
+        public Body(Language language, String text) {
+            this(language, text, null);
+        }
+
+        private static Body read(WireReader in) {
+            return new Body(
+                    FieldCodec.readConstant(in, Language.values()),
+                    in.text(),
+                    in.bool() ? Aggregation.read(in) : null);
+        }
+
+        private void write(WireWriter out) {
+            out.text(language.name()).text(text).bool(aggregation != null);
+            if (aggregation != null) aggregation.write(out);
+        }
+    }
 
     /// The procedure that a DO statement stands for.
     public static RoutineDefinition ofBlock(String text) {
@@ -142,11 +162,8 @@ public record RoutineDefinition(
 
     @Override
     public RoutineDefinition mapTypes(UnaryOperator<SqlType> change) {
-        UnaryOperator<DeclaredType> mapped =
-                type ->
-                        type instanceof DeclaredType.Concrete(SqlType concrete)
-                                ? new DeclaredType.Concrete(change.apply(concrete))
-                                : type;
+        UnaryOperator<DeclaredType> mapped = type -> type.map(change);
+        Aggregation aggregation = body.aggregation();
         List<Parameter> changed =
                 parameters.stream()
                         .map(each ->
@@ -164,7 +181,9 @@ public record RoutineDefinition(
                 changed,
                 mapped.apply(result),
                 returnsSet,
-                body,
+                aggregation == null
+                        ? body
+                        : new Body(body.language(), body.text(), aggregation.mapTypes(mapped)),
                 options,
                 uses);
     }
@@ -217,7 +236,8 @@ public record RoutineDefinition(
                     out.text(Objects.requireNonNullElse(parameter.defaultSql(), ""));
                 });
         writeType(out, result);
-        options.write(out.bool(returnsSet).text(body.language().name()).text(body.text()));
+        body.write(out.bool(returnsSet));
+        options.write(out);
         FieldCodec.writeList(out, uses, (_, used) -> out.i32(used.oid()).varint(used.column()));
     }
 
@@ -230,7 +250,7 @@ public record RoutineDefinition(
                 FieldCodec.readList(in, RoutineDefinition::readParameter),
                 readType(in),
                 in.bool(),
-                new Body(FieldCodec.readConstant(in, Language.values()), in.text()),
+                Body.read(in),
                 RoutineOptions.read(in),
                 FieldCodec.readList(in, _ -> Dependency.onColumn(in.i32(), in.varintAsInt())));
     }

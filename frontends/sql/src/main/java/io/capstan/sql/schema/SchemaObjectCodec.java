@@ -19,6 +19,7 @@ final class SchemaObjectCodec {
 
             // 35 to 44: routines
             case RoutineDefinition.TAG -> RoutineDefinition.read(oid, in);
+            case OperatorDefinition.TAG -> OperatorDefinition.read(oid, in);
 
             // 45 to 49: triggers and views
             case TriggerDefinition.TAG -> TriggerDefinition.read(oid, in);

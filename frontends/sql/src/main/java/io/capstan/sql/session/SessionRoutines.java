@@ -354,6 +354,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         TransactionState state = context.state();
         held.write();
         if (!frame().isReadOnly()) context.publishWrites();
+        // Outside the block, so that a handler for query_canceled cannot keep a loop running.
+        context.deadline().check();
         state.savepoint(SUBTRANSACTION);
         subtransactions++;
         SqlException caught = null;

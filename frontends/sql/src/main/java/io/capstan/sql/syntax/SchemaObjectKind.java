@@ -12,6 +12,8 @@ public enum SchemaObjectKind {
     AGGREGATE("pg_proc", 1255, Naming.WITH_ARGUMENTS),
     /// Only in statements, where it stands for any of the three before.
     ROUTINE("pg_proc", 1255, Naming.WITH_ARGUMENTS),
+
+    OPERATOR("pg_operator", 2617, Naming.WITH_ARGUMENTS),
     TRIGGER("pg_trigger", 2620, Naming.ON_RELATION),
     POLICY("pg_policy", 3256, Naming.ON_RELATION),
     STATISTICS("pg_statistic_ext", 3381, Naming.IN_SCHEMA),

@@ -4,6 +4,7 @@ import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.BuiltInTrigger;
@@ -48,7 +49,14 @@ public final class ObjectNames {
     static Optional<String> findName(CatalogObjects objects, TypeKind kind, long oid) {
         return switch (kind) {
             case REGCLASS -> objects.relation(oid).map(objects::shortName);
-            case REGTYPE -> TypeInfo.find(objects, oid).map(TypeInfo::shortName);
+            case REGTYPE ->
+                    TypeInfo.find(objects, oid)
+                            .map(TypeInfo::shortName)
+                            .or(() ->
+                                    Stream.of(DeclaredType.Polymorphic.values())
+                                            .filter(type -> type.oid() == oid)
+                                            .findFirst()
+                                            .map(type -> type.asType().displayName()));
             case REGNAMESPACE ->
                     objects.schema(oid).map(SchemaDefinition::name).map(Identifiers::quote);
             case REGPROC ->

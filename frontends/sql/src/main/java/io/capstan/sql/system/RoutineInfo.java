@@ -128,7 +128,7 @@ record RoutineInfo(CatalogObjects objects, RoutineDefinition definition) impleme
 
     String typeName(DeclaredType type) {
         return type instanceof DeclaredType.Concrete(SqlType concrete)
-                        && concrete.relationOid() != 0
+                        && concrete.userType() != null
                 ? objects.session()
                         .objectName(TypeKind.REGTYPE, Integer.toUnsignedLong(concrete.oid()))
                 : type.asType().displayName();

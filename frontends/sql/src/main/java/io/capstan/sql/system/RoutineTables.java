@@ -8,7 +8,6 @@ import static io.capstan.sql.type.SqlType.VARCHAR;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.RoutineDefinition;
-import io.capstan.sql.schema.RoutineDefinition.Language;
 import io.capstan.sql.schema.RoutineDefinition.Parameter;
 import io.capstan.sql.schema.RoutineOptions;
 import io.capstan.sql.syntax.RoutineDdl.Mode;
@@ -51,9 +50,11 @@ final class RoutineTables {
                 .with("pronamespace", routine.schemaOid())
                 .with(
                         "prolang",
-                        routine.body().language() == Language.PLPGSQL
-                                ? PLPGSQL_LANGUAGE
-                                : SQL_LANGUAGE)
+                        switch (routine.body().language()) {
+                            case SQL, STANDARD -> SQL_LANGUAGE;
+                            case PLPGSQL -> PLPGSQL_LANGUAGE;
+                            case INTERNAL -> Oids.INTERNAL_LANGUAGE;
+                        })
                 .with("procost", options.cost())
                 .with("prorows", options.rows())
                 .with(
@@ -101,7 +102,7 @@ final class RoutineTables {
         return routine.standardBody().isPresent() ? "" : routine.definition().body().text();
     }
 
-    private static long oid(DeclaredType type) {
+    static long oid(DeclaredType type) {
         return Integer.toUnsignedLong(type.asType().oid());
     }
 
@@ -161,7 +162,7 @@ final class RoutineTables {
     }
 
     private static String schemaOf(SqlType type) {
-        return type.relationOid() == 0 ? "pg_catalog" : "public";
+        return type.userType() == null ? "pg_catalog" : type.userType().identity().schema();
     }
 
     private static String dataType(SqlType type) {

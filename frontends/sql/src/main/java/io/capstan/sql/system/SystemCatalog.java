@@ -82,6 +82,8 @@ public final class SystemCatalog {
 
         // Routines
         all.add(new AddedRows("pg_proc", RoutineTables::pgProc));
+        all.add(new AddedRows("pg_aggregate", AggregateTables::pgAggregate));
+        all.add(new AddedRows("pg_operator", AggregateTables::pgOperator));
 
         // Triggers and views
         all.add(new AddedRows("pg_trigger", TriggerTables::pgTrigger));

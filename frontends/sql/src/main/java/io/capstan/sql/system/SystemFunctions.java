@@ -196,7 +196,9 @@ public final class SystemFunctions {
                                 .or(() -> FunctionInfo.find(objects, a.int8(0)).map(_ -> true)));
         add(
                 "pg_operator_is_visible(oid) bool",
-                (objects, a) -> FunctionInfo.find(objects, a.int8(0), true).map(_ -> true));
+                (objects, a) ->
+                        AggregateTables.operatorName(objects, a.int8(0))
+                                .map(name -> !name.matches("[^(]*\\..*")));
         add(
                 "pg_opclass_is_visible(oid) bool",
                 (_, a) ->

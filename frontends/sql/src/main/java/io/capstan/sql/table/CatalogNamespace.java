@@ -62,6 +62,9 @@ public final class CatalogNamespace implements Namespace {
     /// What the tables are read through, if the names are those of an earlier time.
     private @Nullable SqlTransaction past;
 
+    private @Nullable FunctionCatalog functions;
+    private @Nullable FunctionCatalog functionsOfViews;
+
     private final Map<Integer, PartitionMap> partitionMaps = new LinkedHashMap<>();
 
     /// `builtIns` has the functions and the relations of the system schemas.
@@ -153,12 +156,28 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public FunctionCatalog functions() {
-        return builtIns.functions();
+        if (functions == null) functions = functionsIn(searchPath);
+        return functions;
+    }
+
+    /// With the user's operators of these schemas.
+    FunctionCatalog functionsIn(List<String> schemas) {
+        return new CatalogOperators(new CatalogRoutines(catalog, builtIns.functions()))
+                .added(schemas);
+    }
+
+    /// A view's text names its operators without their schemas, whatever the reader's search path
+    /// is.
+    FunctionCatalog functionsOfViews() {
+        if (functionsOfViews == null)
+            functionsOfViews =
+                    functionsIn(catalog.schemas().stream().map(SchemaDefinition::name).toList());
+        return functionsOfViews;
     }
 
     @Override
     public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
-        return new CatalogRoutines(catalog, searchPath).named(schema, name);
+        return new CatalogRoutines(catalog, builtIns.functions()).named(schema, name, searchPath);
     }
 
     @Override

@@ -1,9 +1,15 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.FunctionBody;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.Signature;
+import io.capstan.sql.function.UserAggregate;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.Aggregation;
+import io.capstan.sql.schema.FunctionReference;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -11,14 +17,16 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.RoutineDdl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the routines of a catalog for calls. Temporary ones are found only by `pg_temp.name`.
-public record CatalogRoutines(SqlCatalog catalog, List<String> searchPath) {
+public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) {
     /// The routines of this name in `schema`, or in each schema of the search path that has any.
-    public List<List<UserRoutine>> named(@Nullable String schema, String name) {
+    public List<List<UserRoutine>> named(
+            @Nullable String schema, String name, List<String> searchPath) {
         if (catalog.objects().isEmpty()) return List.of();
         Stream<String> schemas =
                 schema != null
@@ -55,9 +63,7 @@ public record CatalogRoutines(SqlCatalog catalog, List<String> searchPath) {
                                 results(routine)),
                         routine.options().volatility(),
                         routine.options().isStrict(),
-                        routine.returnsSet()
-                                ? new UserRoutine.SetBody(identity)
-                                : new UserRoutine.ScalarBody(identity));
+                        body(routine, identity));
         return new UserRoutine(
                 identity,
                 definition,
@@ -70,6 +76,44 @@ public record CatalogRoutines(SqlCatalog catalog, List<String> searchPath) {
                         .filter(i -> passed.get(i).mode().isOutput())
                         .boxed()
                         .toList());
+    }
+
+    private FunctionBody body(RoutineDefinition routine, UserRoutine.Identity identity) {
+        Aggregation aggregation = routine.body().aggregation();
+        if (aggregation == null)
+            return routine.returnsSet()
+                    ? new UserRoutine.SetBody(identity)
+                    : new UserRoutine.ScalarBody(identity);
+        List<DeclaredType> inputs =
+                routine.parameters().stream().map(RoutineDefinition.Parameter::type).toList();
+        List<DeclaredType> all =
+                Stream.concat(Stream.of(aggregation.stateType()), inputs.stream()).toList();
+        FunctionDefinition transition =
+                function(Objects.requireNonNull(aggregation.functions().get("sfunc")), all);
+        FunctionReference finish = aggregation.functions().get("finalfunc");
+        boolean takesArguments = aggregation.isOn("finalfunc_extra");
+        return new UserAggregate(
+                identity,
+                new UserAggregate.Parts(
+                        transition.with(
+                                Signature.of(routine.name(), inputs, aggregation.stateType())),
+                        transition,
+                        finish == null
+                                ? null
+                                : function(finish, takesArguments ? all : all.subList(0, 1)),
+                        takesArguments,
+                        aggregation.texts().get("initcond")));
+    }
+
+    /// The function behind an aggregate or an operator, which passes it these arguments.
+    FunctionDefinition function(FunctionReference reference, List<DeclaredType> arguments) {
+        if (reference.oid() != 0)
+            return callable(catalog.object(RoutineDefinition.class, reference.oid()).orElseThrow())
+                    .definition();
+        return builtIns.function(
+                        reference.builtInName(),
+                        arguments.stream().map(DeclaredType::example).toList())
+                .definition();
     }
 
     /// The name with its schema, as SQL.

@@ -3,6 +3,7 @@ package io.capstan.sql.table;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -58,6 +59,17 @@ public record ObjectDescriptions(SqlCatalog catalog, List<String> searchPath) {
     }
 
     private String ofObject(SchemaObject object) {
+        if (object instanceof OperatorDefinition operator)
+            return operator.identityArguments().stream()
+                    .map(SqlType::displayName)
+                    .collect(
+                            Collectors.joining(
+                                    ",",
+                                    "operator "
+                                            + name(operator.schemaOid(), "x").replaceFirst("x$", "")
+                                            + operator.name()
+                                            + (operator.operands().size() == 1 ? "(NONE," : "("),
+                                    ")"));
         String name = name(object.schemaOid(), object.name());
         String noun = object.kind() == SchemaObjectKind.DOMAIN ? "type" : object.kind().noun();
         return switch (object.kind().naming()) {

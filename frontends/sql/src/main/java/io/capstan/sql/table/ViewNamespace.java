@@ -77,7 +77,7 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
 
     @Override
     public FunctionCatalog functions() {
-        return names.functions();
+        return names.functionsOfViews();
     }
 
     @Override

@@ -3,7 +3,6 @@
 
 -- Refused by name.
 SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
-SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
 
 -- Values have lower limits, which protect the heap and the stack.
 SELECT length(repeat('0123456789', 1700000)) -- 54000

@@ -36,7 +36,8 @@ import io.capstan.sql.function.text.UnicodeFunctions;
 
 /// All functions and operators that need neither the catalog nor the session's state.
 public final class BuiltIns {
-    public static final FunctionCatalog CATALOG = FunctionCatalog.EMPTY.with(BuiltIns::register);
+    public static final FunctionCatalog CATALOG =
+            OperatorFunctions.addedTo(FunctionCatalog.EMPTY.with(BuiltIns::register));
 
     private BuiltIns() {}
 

@@ -54,6 +54,21 @@ BEGIN
 END $$;
 SELECT loops();
 
+CREATE FUNCTION fetched(wanted int, OUT whole pets, OUT one text, OUT was_found bool, OUT changed bigint) LANGUAGE plpgsql AS $$
+DECLARE p pets%ROWTYPE; n pets.name%TYPE; r record; w ALIAS FOR $1;
+BEGIN
+  SELECT * INTO p FROM pets WHERE id = w;
+  was_found := FOUND;
+  p.legs := coalesce(p.legs, 0) + 1;
+  whole := p;
+  SELECT name, legs FROM pets WHERE id = wanted INTO r;
+  UPDATE pets SET legs = legs WHERE id <= wanted;
+  GET DIAGNOSTICS changed = ROW_COUNT;
+  UPDATE pets SET legs = legs WHERE id = wanted RETURNING name INTO n;
+  one := n || r.legs;
+END $$;
+SELECT * FROM fetched(2);
+SELECT * FROM fetched(9);
 DO $$ DECLARE n int; BEGIN SELECT id INTO STRICT n FROM pets; END $$;
 DO $$ DECLARE n int; BEGIN SELECT id INTO STRICT n FROM pets WHERE false; END $$;
 DO $$ DECLARE n int; BEGIN UPDATE pets SET legs = 1 RETURNING id INTO n; END $$;
@@ -70,8 +85,12 @@ BEGIN
   RETURN QUERY EXECUTE 'SELECT $1, -1' USING n;
 END $$;
 SELECT * FROM squares(2); -- ordered
+CREATE FUNCTION walkers() RETURNS SETOF pets LANGUAGE plpgsql AS $$ DECLARE p record; BEGIN FOR p IN SELECT * FROM pets WHERE legs > 0 LOOP RETURN NEXT p; END LOOP; END $$;
+SELECT * FROM walkers();
 CREATE FUNCTION misfit() RETURNS SETOF int LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY SELECT name FROM pets; END $$;
 SELECT misfit();
+CREATE FUNCTION doubled(x anyelement) RETURNS anyelement LANGUAGE plpgsql AS $$ DECLARE result ALIAS FOR $0; y x%TYPE := x; BEGIN result := x + y; RETURN result; END $$;
+SELECT doubled(2), doubled(1.25), doubled(interval '1 day');
 
 -- Errors.
 DO $$ BEGIN RAISE 'no % for %%, %', 'cake', NULL; END $$;

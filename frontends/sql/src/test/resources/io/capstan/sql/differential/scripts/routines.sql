@@ -43,6 +43,7 @@ CREATE FUNCTION bad(a int = true) RETURNS int LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION bad(OUT a int = 1) LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION bad(OUT a int) RETURNS text LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION bad(VARIADIC a int) RETURNS int LANGUAGE sql AS 'SELECT 1';
+CREATE FUNCTION bad(int) RETURNS anyelement LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION bad() RETURNS trigger LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION bad(record) RETURNS int LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION bad() RETURNS int LANGUAGE sql ROWS 5 AS 'SELECT 1';
@@ -88,9 +89,28 @@ CREATE FUNCTION walkers() RETURNS TABLE (pet text, pairs int) LANGUAGE sql AS 'S
 SELECT * FROM walkers();
 SELECT walkers();
 SELECT w.pairs FROM walkers() w WHERE pet = 'Rex';
+CREATE FUNCTION all_pets() RETURNS SETOF pets LANGUAGE sql AS 'SELECT * FROM pets';
+SELECT * FROM all_pets();
+CREATE FUNCTION label(p pets) RETURNS text LANGUAGE sql AS $$ SELECT p.name || '/' || $1.legs $$;
+SELECT label(pets), label(pets.*) FROM pets;
+CREATE FUNCTION stray() RETURNS pets LANGUAGE sql AS $$ SELECT 9, 'Stray', 3 $$;
+SELECT stray(), (stray()).name, label(stray());
 CREATE FUNCTION pair() RETURNS record LANGUAGE sql AS $$ SELECT 1, 'a'::text $$;
 SELECT pair();
 SELECT * FROM pair();
+
+-- Polymorphic types.
+CREATE FUNCTION first_of(anyarray) RETURNS anyelement LANGUAGE sql AS 'SELECT $1[1]';
+SELECT first_of(ARRAY[3, 4]), first_of(ARRAY['a']), pg_typeof(first_of(ARRAY[1.5]));
+SELECT first_of('{1}');
+SELECT first_of(1);
+CREATE FUNCTION both_of(a anyelement, b anyelement) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[a, b]';
+SELECT both_of(1, 2), both_of('a'::text, 'b');
+SELECT both_of(1, 2.5);
+CREATE FUNCTION mixed(a anycompatible, b anycompatible) RETURNS anycompatiblearray LANGUAGE sql AS 'SELECT ARRAY[a, b]';
+SELECT mixed(1, 2.5), mixed('a', 'b');
+CREATE FUNCTION smallest(VARIADIC anyarray) RETURNS anyelement LANGUAGE sql AS 'SELECT min(x) FROM unnest($1) x';
+SELECT smallest(3, 1, 2), smallest('b'::text, 'a');
 
 -- A statement does not see what its functions write, and they see what it has written.
 CREATE TABLE log (n int PRIMARY KEY, seen bigint);
@@ -118,6 +138,7 @@ ROLLBACK;
 -- Standard bodies.
 CREATE FUNCTION heaviest() RETURNS text BEGIN ATOMIC SELECT name FROM pets ORDER BY legs DESC LIMIT 1; END;
 SELECT heaviest();
+CREATE FUNCTION bad(anyelement) RETURNS int RETURN 1;
 CREATE FUNCTION bad() RETURNS int LANGUAGE plpgsql RETURN 1;
 CREATE FUNCTION counted() RETURNS bigint RETURN (SELECT count(*) FROM not_yet);
 DROP TABLE not_yet;
@@ -145,3 +166,41 @@ SELECT pg_get_functiondef('zone'::regproc);
 ALTER FUNCTION zone() RESET search_path STABLE STRICT PARALLEL SAFE COST 5 SECURITY DEFINER;
 SELECT pg_get_functiondef('zone'::regproc);
 
+-- Schemas and dependents.
+CREATE SCHEMA zoo;
+CREATE FUNCTION zoo.plus(a int, b int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 100';
+SET search_path = zoo, public;
+SELECT plus(1, 2), public.plus(1, 2), 'public.plus'::regproc, 'plus(int, int)'::regprocedure;
+RESET search_path;
+CREATE TABLE sums (a int DEFAULT plus(1, 1) CHECK (plus(a, 1) < 10), b int GENERATED ALWAYS AS (zoo.plus(a, a)) STORED);
+CREATE UNIQUE INDEX ON sums (plus(a, 2));
+CREATE VIEW legs AS SELECT plus(legs, 1) FROM pets;
+SET search_path = zoo, public;
+INSERT INTO sums DEFAULT VALUES RETURNING *;
+INSERT INTO sums VALUES (2);
+INSERT INTO sums VALUES (9);
+SELECT * FROM legs;
+RESET search_path;
+SELECT * FROM sums WHERE plus(a, 2) = 4;
+DROP FUNCTION plus(int, int);
+DROP SCHEMA zoo;
+ALTER FUNCTION plus(int, int) SET SCHEMA zoo;
+ALTER FUNCTION plus(int, int) RENAME TO added;
+INSERT INTO sums VALUES (3) RETURNING *;
+SELECT * FROM legs;
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'sums'::regclass;
+DROP FUNCTION added CASCADE;
+INSERT INTO sums VALUES (20) RETURNING *;
+CREATE FUNCTION pg_temp.mine() RETURNS int LANGUAGE sql AS 'SELECT 7';
+SELECT pg_temp.mine();
+SELECT mine();
+
+-- The catalog.
+COMMENT ON FUNCTION greet IS 'Says hello';
+SELECT obj_description('greet'::regproc, 'pg_proc');
+SELECT proname, prokind, provolatile, proisstrict, proretset, pronargs, pronargdefaults, prorettype::regtype, proargnames, proargmodes, proallargtypes, provariadic, procost, prorows, proconfig, prosrc FROM pg_proc WHERE pronamespace = 'public'::regnamespace;
+SELECT oid::regprocedure::text, oid::regproc::text, pg_get_function_arguments(oid), pg_get_function_identity_arguments(oid), pg_get_function_result(oid), pg_function_is_visible(oid) FROM pg_proc WHERE pronamespace = 'public'::regnamespace;
+SELECT pg_get_functiondef(oid) FROM pg_proc WHERE proname IN ('greet', 'walkers', 'measure', 'total');
+SELECT to_regprocedure('twice(int)')::text, to_regprocedure('twice(text)')::text;
+SELECT routine_name::text, routine_type::text, data_type::text, type_udt_name::text, external_language::text, is_deterministic::text, security_type::text FROM information_schema.routines WHERE routine_schema = 'public';
+SELECT ordinal_position::int, parameter_mode::text, parameter_name::text, data_type::text, parameter_default::text FROM information_schema.parameters WHERE specific_schema = 'public';
