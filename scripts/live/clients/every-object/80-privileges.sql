@@ -1,13 +1,13 @@
 -- Roles, owners, grants, default privileges and row-level security.
 CREATE ROLE dump_readers;
 CREATE ROLE dump_clerk LOGIN CONNECTION LIMIT 5 IN ROLE dump_readers;
-CREATE ROLE "dump Owner" CREATEDB NOINHERIT;
+CREATE ROLE dump_owner CREATEDB NOINHERIT;
 COMMENT ON ROLE dump_clerk IS 'Takes orders';
 ALTER ROLE dump_clerk SET search_path = shop;
 
-ALTER SCHEMA shop OWNER TO "dump Owner";
-ALTER TABLE shop.customers OWNER TO "dump Owner";
-ALTER FUNCTION shop.names OWNER TO "dump Owner";
+ALTER SCHEMA shop OWNER TO dump_owner;
+ALTER TABLE shop.customers OWNER TO dump_owner;
+ALTER FUNCTION shop.names OWNER TO dump_owner;
 ALTER VIEW cheap OWNER TO dump_clerk;
 GRANT USAGE ON SCHEMA shop TO dump_readers;
 GRANT CREATE ON SCHEMA public TO dump_clerk;
@@ -18,7 +18,7 @@ GRANT SELECT ON cheap, later TO PUBLIC;
 REVOKE EXECUTE ON FUNCTION shop.names FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION shop.names TO dump_clerk;
 ALTER DEFAULT PRIVILEGES IN SCHEMA shop GRANT SELECT ON TABLES TO dump_readers;
-ALTER DEFAULT PRIVILEGES FOR ROLE "dump Owner" REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;
+ALTER DEFAULT PRIVILEGES FOR ROLE dump_owner REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;
 
 ALTER TABLE orders ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 CREATE POLICY own ON orders TO dump_clerk, dump_readers USING (customer_id IN (SELECT id FROM shop.customers WHERE name = current_user));

@@ -225,9 +225,7 @@ public final class SystemFunctions {
 
     /// psql's queries name these. No oid belongs to an object of the kinds they describe.
     private void addAbsentFeatures() {
-        for (String call : List.of("pg_get_function_sqlbody(oid)")) {
-            add(call + " text", (_, _) -> Optional.empty());
-        }
+
         add(
                 "shobj_description(oid, name) text",
                 (objects, a) -> RoleTables.comment(objects, a.int8(0), a.text(1)));

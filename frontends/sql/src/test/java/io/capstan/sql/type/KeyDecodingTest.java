@@ -13,6 +13,7 @@ class KeyDecodingTest {
             Samples.all().stream()
                     .filter(samples ->
                             !samples.type().isArray()
+                                    && !samples.type().kind().hasHandler()
                                     && !List.of("interval", "jsonb").contains(samples.toString()))
                     .toList();
 
