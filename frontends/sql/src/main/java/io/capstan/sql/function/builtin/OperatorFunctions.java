@@ -7,6 +7,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeNames;
 import io.capstan.sql.type.Values;
 import java.util.List;
+import java.util.Locale;
 
 /// The names of the functions behind PostgreSQL's commonest operators, such as `int4pl`.
 /// Definitions of aggregates and operators refer to them.
@@ -62,19 +63,20 @@ final class OperatorFunctions {
             String[] parts = entry.split(" ", 2);
             ResolvedCall operator = operators.operator(parts[1], type, type);
             registry.scalar(
-                    "%s%s(%s, %s) %s"
-                            .formatted(
-                                    prefix,
-                                    parts[0],
-                                    typeName,
-                                    typeName,
-                                    operator.resultType().name()),
+                    String.format(
+                            Locale.ROOT,
+                            "%s%s(%s, %s) %s",
+                            prefix,
+                            parts[0],
+                            typeName,
+                            typeName,
+                            operator.resultType().name()),
                     a -> operator.invoke(a.context(), a.all()));
         }
     }
 
     private static void addExtremes(FunctionRegistry registry, String prefix, String type) {
-        String types = "(%s, %s) %s".formatted(type, type, type);
+        String types = String.format(Locale.ROOT, "(%s, %s) %s", type, type, type);
         registry.scalar(
                 prefix + "larger" + types,
                 a -> a.value(Values.compare(a.type(0), a.value(0), a.value(1)) >= 0 ? 0 : 1));
