@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -227,6 +228,11 @@ public record TriggerDefinition(
                 constraint,
                 newFiring,
                 origin);
+    }
+
+    @Override
+    public TriggerDefinition mapSql(UnaryOperator<String> change) {
+        return condition == null ? this : withCondition(new StoredExpression(change.apply(condition.sql()), condition.columns()));
     }
 
     public TriggerDefinition withCondition(StoredExpression newCondition) {

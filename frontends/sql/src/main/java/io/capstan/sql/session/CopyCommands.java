@@ -10,7 +10,6 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Command;
@@ -57,15 +56,6 @@ record CopyCommands(EngineSession session) {
                             SqlState.WRONG_OBJECT_TYPE,
                             "cannot copy from partitioned table \"%s\"",
                             table.name())
-                    .withHint("Try the COPY (SELECT ...) TO variant.");
-        if (session.context().names().catalog().entry(oidOf(copy)).orElse(null)
-                        instanceof RelationDefinition relation
-                && !relation.kindName().equals("table"))
-            throw SqlErrors.of(
-                            SqlState.WRONG_OBJECT_TYPE,
-                            "cannot copy from %s \"%s\"",
-                            relation.kindName(),
-                            relation.name())
                     .withHint("Try the COPY (SELECT ...) TO variant.");
         return new Command.CopyTo(Query.from(copy.table().withOnly(), values), copy.options());
     }

@@ -47,3 +47,11 @@ SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'public.sums'
 SET search_path = public, zoo;
 SELECT pg_get_viewdef('doubled'), pg_get_indexdef('sums_twice_idx'::regclass);
 SELECT column_name, column_default, generation_expression FROM information_schema.columns WHERE table_name = 'sums';
+
+-- A trigger's condition follows the function that it calls.
+create table gauges (level int);
+create function is_high(int) returns boolean language sql as 'select $1 > 5';
+create function refuse_row() returns trigger language plpgsql as 'begin return null; end';
+create trigger too_high before insert on gauges for each row when (is_high(new.level)) execute function refuse_row();
+alter function is_high rename to is_too_high;
+insert into gauges values (1), (9);
