@@ -1,6 +1,5 @@
 package io.capstan.node.control;
 
-import io.capstan.core.roles.RoleEditor;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.CatalogKeys;
@@ -8,6 +7,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.roles.RoleEditor;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;

@@ -1,6 +1,5 @@
 package io.capstan.node.control;
 
-import io.capstan.core.roles.RoleEditor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -8,6 +7,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
+import io.capstan.core.roles.RoleEditor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -52,7 +52,11 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
         String schema = call.name().schema();
         // A call that gives a set has no bound value.
         if (schema == null && queries.names.functions().kindOf(call.name().name()).isEmpty())
-            return queries.names.routines(null, call.name().name()).stream().flatMap(List::stream).findFirst().map(routine -> routine.identity().sqlName()).orElse(own);
+            return queries.names.routines(null, call.name().name()).stream()
+                    .flatMap(List::stream)
+                    .findFirst()
+                    .map(routine -> routine.identity().sqlName())
+                    .orElse(own);
         return schema == null || schema.equals("pg_catalog")
                 ? own
                 : Identifiers.quote(schema) + "." + own;

@@ -2,17 +2,17 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.AccessDdl;
-import io.capstan.sql.syntax.CreateTrigger;
-import io.capstan.sql.syntax.CollationDdl;
 import io.capstan.sql.syntax.AggregateDdl;
+import io.capstan.sql.syntax.CollationDdl;
+import io.capstan.sql.syntax.CreateTrigger;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.PolicyDdl;
 import io.capstan.sql.syntax.RoutineDdl;
+import io.capstan.sql.syntax.SearchDdl;
 import io.capstan.sql.syntax.TuningDdl;
 import io.capstan.sql.syntax.TypeDdl;
-import io.capstan.sql.syntax.SearchDdl;
 
 /// Passes each family of [Ddl.Open] statements to the code that runs it.
 final class OpenStatements {

@@ -11,7 +11,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
-import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;

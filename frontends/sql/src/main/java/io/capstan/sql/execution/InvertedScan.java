@@ -2,10 +2,10 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.relation.TokenQuery;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.ScanPages;
+import io.capstan.sql.relation.TokenQuery;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;

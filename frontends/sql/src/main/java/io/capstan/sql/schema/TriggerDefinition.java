@@ -232,7 +232,10 @@ public record TriggerDefinition(
 
     @Override
     public TriggerDefinition mapSql(UnaryOperator<String> change) {
-        return condition == null ? this : withCondition(new StoredExpression(change.apply(condition.sql()), condition.columns()));
+        return condition == null
+                ? this
+                : withCondition(
+                        new StoredExpression(change.apply(condition.sql()), condition.columns()));
     }
 
     public TriggerDefinition withCondition(StoredExpression newCondition) {

@@ -6,7 +6,6 @@ import io.capstan.sql.type.geometry.Circle;
 import io.capstan.sql.type.geometry.Line;
 import io.capstan.sql.type.geometry.Point;
 import io.capstan.sql.type.geometry.Segment;
-
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

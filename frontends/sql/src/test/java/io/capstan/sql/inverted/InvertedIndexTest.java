@@ -39,7 +39,11 @@ final class InvertedIndexTest {
         tokens.addAll(List.of(Bytes.wrap(new byte[] {1, 0}), Bytes.utf8("w".repeat(129))));
 
         assertThat(keys.keys(tokens).stream().map(key -> key.hex().replace("77".repeat(128), " ")))
-                .containsExactly("000000070101f8f904a90d2ff7fa0000", "0000000701016b610000", "0000000701010100ff0000", "000000070101 000111094490a6edd7d6");
+                .containsExactly(
+                        "000000070101f8f904a90d2ff7fa0000",
+                        "0000000701016b610000",
+                        "0000000701010100ff0000",
+                        "000000070101 000111094490a6edd7d6");
         assertThat(keys.keys(List.of()).iterator().next().hex()).isEqualTo("000000070100");
     }
 
