@@ -171,14 +171,20 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
     private boolean readsRenamedColumn(ViewDefinition view) {
         return view.dependencies().stream()
                 .anyMatch(read ->
-                        edit.catalog().entry(read.oid()).orElse(null)
-                                        instanceof RelationDefinition now
-                                && !columnNames(now)
-                                        .equals(
-                                                columnNames(
-                                                        before.catalog()
-                                                                .entry(read.oid())
-                                                                .orElseThrow())));
+                        edit.catalog().entry(read.oid()).isPresent()
+                                && !knownNames(read, edit.catalog())
+                                        .equals(knownNames(read, before.catalog())));
+    }
+
+    /// The query cannot name a column that was added later.
+    private static List<String> knownNames(ViewDefinition.Dependency read, SqlCatalog catalog) {
+        CatalogEntry entry = catalog.entry(read.oid()).orElseThrow();
+        return entry instanceof TableDefinition table
+                ? table.columns().stream()
+                        .filter(column -> column.number() <= read.lastColumnNumber())
+                        .map(TableColumn::name)
+                        .toList()
+                : columnNames(entry);
     }
 
     private Optional<ViewDefinition> reprinted(ViewDefinition definition) {

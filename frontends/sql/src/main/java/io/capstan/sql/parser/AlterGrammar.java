@@ -102,7 +102,10 @@ final class AlterGrammar {
         if (in.accept("owner", "to")) {
             return new AlterAction.SetOwner(RoleGrammar.role(in));
         }
-        if (in.accept("not", "of")) return new AlterAction.SetTableType(null);
+        if (in.accept("not")) {
+            in.expect("of");
+            return new AlterAction.SetTableType(null);
+        }
         if (in.accept("of")) return new AlterAction.SetTableType(NameGrammar.qualified(in));
         AlterAction security = PolicyGrammar.action(in);
         if (security != null) {

@@ -15,12 +15,14 @@ import java.util.stream.IntStream;
 /// is compared with PostgreSQL without further work.
 final class CallRules {
     /// These read the clock or need arguments that make sense. `values.grammar` has rules for them.
+    /// Those of extensions are compared by scripts that create these.
     private static final Pattern SPECIAL =
             Pattern.compile(
                     "now|current_.*|local.*|(transaction|statement|clock)_timestamp|.*random.*"
                             + "|to_(char|date|timestamp)|extract|date_(part|trunc)|timezone|convert_.*|format_type"
                             + "|substring|similar_to_escape|array_fill|make_(timestamptz|interval)|regexp_.*"
                             + "|(int8|num|ts|tstz|date)multirange"
+                            + "|crypt|gen_salt|digest|hmac|uuid_(generate|ns|nil).*"
                             + "|polygon|timeofday|setseed|convert|to_number|a?(sin|cos|tan|cot)2?d"
                             + "|a?(sin|cos|tan|cot)[h2]?|cbrt|\\|\\|/|exp|ln|log(10)?|pow(er)?|\\^");
 

@@ -41,7 +41,7 @@ final class ExprPrinter {
                             + ":"
                             + clause("", e.upper())
                             + "]";
-            case Expr.Unary e -> "(" + e.operator() + " " + print(e.operand()) + ")";
+            case Expr.Unary e -> "(" + spelled(e.operator()) + " " + print(e.operand()) + ")";
             case Expr.Binary e -> infix(e.left(), e.operator(), print(e.right()));
             case Expr.And e -> chain(e.operands(), " and ");
             case Expr.Or e -> chain(e.operands(), " or ");
@@ -197,7 +197,11 @@ final class ExprPrinter {
     }
 
     private static String infix(Expr left, String operator, String right) {
-        return "(" + print(left) + " " + operator + " " + right + ")";
+        return "(" + print(left) + " " + spelled(operator) + " " + right + ")";
+    }
+
+    private static String spelled(String operator) {
+        return operator.contains(".") ? "operator(" + operator + ")" : operator;
     }
 
     private static String chain(List<Expr> operands, String separator) {

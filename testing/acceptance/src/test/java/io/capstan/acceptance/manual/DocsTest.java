@@ -37,8 +37,20 @@ class DocsTest {
     /// System programs that examples may use.
     private static final List<String> PROGRAMS =
             List.of(
-                    "mvn", "git", "seq", "awk", "kill", "cat", "grep", "diff", "sort", "tail",
-                    "sed", "export");
+                    "mvn",
+                    "git",
+                    "seq",
+                    "awk",
+                    "kill",
+                    "cat",
+                    "grep",
+                    "diff",
+                    "sort",
+                    "tail",
+                    "sed",
+                    "export",
+                    "pg_dump",
+                    "pg_restore");
 
     private static final Path ROOT = RepositoryRoot.path();
 

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class SqlAttempt {
     /// What the manual tells applications to expect, besides an unknown commit.
     private static final Set<String> TEMPORARY_FAILURES =
-            Set.of("40001", "40P01", "55P03", "57P03", "72000");
+            Set.of("40001", "40P01", "53000", "55P03", "57P03", "72000");
 
     private static final double CHANCE_OF_LONG_PAUSE = 0.25;
     private static final int MAX_PAUSE_MILLIS = 400;

@@ -49,7 +49,7 @@ final class OperatorFunctions {
                 "numeric",
                 List.of("add +", "sub -", "mul *", "div /"));
         add(registry, operators, "interval_", "interval", List.of("pl +", "mi -"));
-        add(registry, operators, "jsonb_", "jsonb", List.of("concat ||", "contains @>"));
+        add(registry, operators, "jsonb_", "jsonb", List.of("concat ||"));
     }
 
     private static void add(

@@ -58,9 +58,7 @@ final class ResolutionTest {
         assertThat(
                         BuiltIns.CATALOG.definitions().stream()
                                 .map(definition ->
-                                        definition.name() + definition.signature().parameters())
-                                .distinct()
-                                .count())
-                .isEqualTo(BuiltIns.CATALOG.definitions().size());
+                                        definition.name() + definition.signature().parameters()))
+                .doesNotHaveDuplicates();
     }
 }
