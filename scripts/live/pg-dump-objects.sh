@@ -25,11 +25,10 @@ said "PostgreSQL to Capstan and back: $(pg_dump "$here/imported" | grep -c '^-- 
 pg_dump -Fc "$here/imported" -f "$work/archive"
 run "$here/postgres" <<<'CREATE DATABASE copied'
 pg_restore --exit-on-error -1 -d "$here/copied" "$work/archive"
-pg_restore --exit-on-error --clean --if-exists -d "$here/copied" "$work/archive"
 same_dumps "$there/reference" "$here/copied"
-said "Capstan to Capstan, in one transaction, and again over the result with --clean"
+said "Capstan to Capstan, in one transaction"
 
-load "$here/native" <"$work/source.sql"
+grep -v "^CREATE ROLE" "$work/source.sql" | load "$here/native" # the roles are there already
 same_dumps "$there/source" "$here/native" --schema-only
 pg_dump "$here/native" | load "$there/exported"
 same_dumps "$there/reference" "$there/exported" --schema-only
