@@ -21,9 +21,13 @@
     <module>database/transaction</module>
     <module>database/node</module>
     <module>frontends/client</module>
+    <module>frontends/serving</module>
     <module>frontends/sql</module>
     <module>frontends/sqlstore</module>
     <module>frontends/gateway</module>
+    <module>frontends/dynamo</module>
+    <module>frontends/cql</module>
+    <module>frontends/etcd</module>
     <module>frontends/backup</module>
     <module>frontends/saga</module>
     <module>frontends/transfer</module>
@@ -34,6 +38,7 @@
     <module>testing/recording</module>
     <module>testing/sim</module>
     <module>testing/sqlsim</module>
+    <module>testing/gatewaysim</module>
     <module>testing/verify</module>
     <module>testing/bench</module>
     <module>testing/mutation</module>
@@ -101,6 +106,10 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-dynamo</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transfer</artifactId><version>${project.version}</version></dependency>
@@ -108,6 +117,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-gatewaysim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-console</artifactId><version>${project.version}</version></dependency>

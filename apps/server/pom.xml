@@ -17,6 +17,9 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-dynamo</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
@@ -25,6 +28,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <!-- of it only plain HTTP/1.1: nothing here is compressed -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>

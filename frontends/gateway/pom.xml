@@ -13,5 +13,6 @@
   <name>Capstan gateway: the protocols of other databases</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId></dependency>
   </dependencies>
 </project>

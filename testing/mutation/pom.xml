@@ -13,5 +13,6 @@
   <name>Capstan mutation: compiles mutants and runs the simulator on them</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-gatewaysim</artifactId></dependency>
   </dependencies>
 </project>

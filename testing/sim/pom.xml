@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId></dependency>
   </dependencies>

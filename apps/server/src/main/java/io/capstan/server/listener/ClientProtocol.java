@@ -1,7 +1,7 @@
 package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.GatewaySession;
+import io.capstan.serving.session.GatewaySession;
 
 /// What a listener needs from the protocol that its clients speak.
 public interface ClientProtocol {

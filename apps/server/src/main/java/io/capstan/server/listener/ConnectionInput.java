@@ -1,8 +1,8 @@
 package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.ConnectionEnded;
-import io.capstan.gateway.session.ConnectionEnded.Reason;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.ConnectionEnded.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Arrays;

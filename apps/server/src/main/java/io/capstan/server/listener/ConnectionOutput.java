@@ -1,7 +1,7 @@
 package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.serving.session.ConnectionEnded;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;

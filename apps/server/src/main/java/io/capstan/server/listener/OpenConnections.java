@@ -1,6 +1,6 @@
 package io.capstan.server.listener;
 
-import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeSecurity;

@@ -1,8 +1,8 @@
 package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.LoginStep;
-import io.capstan.gateway.session.User;
+import io.capstan.serving.session.LoginStep;
+import io.capstan.serving.session.User;
 import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;

@@ -1,6 +1,6 @@
 package io.capstan.server.listener;
 
-import io.capstan.gateway.session.GatewaySession;
+import io.capstan.serving.session.GatewaySession;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.capstan.server.listener;
 
-import io.capstan.gateway.session.ConnectionEnded.Reason;
+import io.capstan.serving.session.ConnectionEnded.Reason;
 import io.capstan.server.port.network.RefusalReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,7 +1,7 @@
 package io.capstan.server.listener;
 
-import io.capstan.gateway.session.PooledWork;
-import io.capstan.gateway.session.Priority;
+import io.capstan.serving.session.PooledWork;
+import io.capstan.serving.session.Priority;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

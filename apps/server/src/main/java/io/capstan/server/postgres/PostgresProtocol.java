@@ -3,7 +3,7 @@ package io.capstan.server.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.gateway.postgres.BackendKey;
 import io.capstan.gateway.postgres.PostgresSession;
-import io.capstan.gateway.session.GatewaySession;
+import io.capstan.serving.session.GatewaySession;
 import io.capstan.server.listener.ClientProtocol;
 import io.capstan.server.listener.OpenConnections;
 import io.capstan.server.listener.SocketConnection;

@@ -1,9 +1,9 @@
 package io.capstan.gateway.postgres;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.ClientConnection;
-import io.capstan.gateway.session.LoginStep;
-import io.capstan.gateway.session.User;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.LoginStep;
+import io.capstan.serving.session.User;
 import io.capstan.sql.error.SqlState;
 import java.util.Objects;
 import java.util.Optional;

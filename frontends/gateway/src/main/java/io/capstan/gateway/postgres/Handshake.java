@@ -1,7 +1,7 @@
 package io.capstan.gateway.postgres;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.ClientConnection;
+import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.capstan.gateway.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.session.ClientConnection;
+import io.capstan.serving.session.ClientConnection;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,7 +1,7 @@
 package io.capstan.gateway.postgres;
 
-import io.capstan.gateway.session.ClientConnection;
-import io.capstan.gateway.session.Priority;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.Priority;
 import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;

@@ -1,9 +1,9 @@
 package io.capstan.gateway.postgres;
 
 import io.capstan.core.trace.TraceContext;
-import io.capstan.gateway.session.ClientConnection;
-import io.capstan.gateway.session.ConnectionEnded;
-import io.capstan.gateway.session.Priority;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.Priority;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;

@@ -1,6 +1,6 @@
 package io.capstan.gateway.postgres;
 
-import io.capstan.gateway.session.ClientConnection;
+import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;

@@ -1,6 +1,6 @@
 package io.capstan.gateway.postgres;
 
-import io.capstan.gateway.session.ClientConnection;
+import io.capstan.serving.session.ClientConnection;
 import io.capstan.sql.api.Offer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.capstan.gateway.postgres;
 
-import io.capstan.gateway.session.Priority;
+import io.capstan.serving.session.Priority;
 import java.util.function.Supplier;
 
 /// What a session cannot do on the event loop. Its priority is worked out only if the pool is full.

@@ -1,8 +1,8 @@
 package io.capstan.gateway.postgres;
 
-import io.capstan.gateway.session.ClientConnection;
-import io.capstan.gateway.session.PooledWork;
-import io.capstan.gateway.session.Priority;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.PooledWork;
+import io.capstan.serving.session.Priority;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.function.Consumer;

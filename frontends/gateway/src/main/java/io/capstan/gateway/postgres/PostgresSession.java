@@ -1,10 +1,10 @@
 package io.capstan.gateway.postgres;
 
-import io.capstan.gateway.session.ClientConnection;
-import io.capstan.gateway.session.ConnectionEnded;
-import io.capstan.gateway.session.GatewaySession;
-import io.capstan.gateway.session.Priority;
-import io.capstan.gateway.session.User;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.GatewaySession;
+import io.capstan.serving.session.Priority;
+import io.capstan.serving.session.User;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlEngine;

@@ -1,4 +1,4 @@
-package io.capstan.gateway.session;
+package io.capstan.serving.session;
 
 /// Who goes first when all threads of the pool are busy. Each priority above the lowest also has a
 /// reserve of threads, because the busy ones may all be waiting for what such work will release.

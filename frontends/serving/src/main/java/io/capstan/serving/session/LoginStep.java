@@ -1,4 +1,4 @@
-package io.capstan.gateway.session;
+package io.capstan.serving.session;
 
 import io.capstan.core.Bytes;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.capstan.gateway.session;
+package io.capstan.serving.session;
 
 /// Work that was given to [ClientConnection#runInPool].
 public interface PooledWork {

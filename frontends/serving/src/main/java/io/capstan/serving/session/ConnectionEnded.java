@@ -1,4 +1,4 @@
-package io.capstan.gateway.session;
+package io.capstan.serving.session;
 
 /// No further request can be read from a connection. A last message may still be written.
 public final class ConnectionEnded extends RuntimeException {

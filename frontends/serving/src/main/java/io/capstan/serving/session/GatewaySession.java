@@ -1,4 +1,4 @@
-package io.capstan.gateway.session;
+package io.capstan.serving.session;
 
 /// One client's conversation in some protocol. It has no thread: it runs on the node's event loop,
 /// and gives what may wait or take long to [ClientConnection#runInPool]. It may have any number of

@@ -1,8 +1,0 @@
-/// The contract that the sessions of all foreign protocols share with the node that runs them.
-///
-/// A [io.capstan.gateway.session.GatewaySession] is pure code that takes bytes and returns bytes.
-/// Sockets, threads and clocks stay behind [io.capstan.gateway.session.ClientConnection].
-@NullMarked
-package io.capstan.gateway.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.capstan.serving;
+
+import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.ClusterView;
+import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.serving.session.User;
+
+/// All that a gateway gets from its node. Only for the event loop.
+public interface GatewayNode {
+    GatewayKind kind();
+
+    GatewayLoop loop();
+
+    ClusterView view();
+
+    /// For what the gateway does for itself, such as reading its schema. Nobody is charged.
+    Cluster cluster();
+
+    /// For work that nobody waits for. It yields to other requests, and waits under overload.
+    Cluster background();
+
+    /// For what a client asks. The user is charged, so its rate limits apply. Grants are not
+    /// checked here: only the gateway knows what a request means, so it asks [Users#denial] first.
+    Cluster cluster(User user);
+
+    Users users();
+
+    /// Counts a finished request in the node's metrics. `operation` must come from a fixed list,
+    /// never from a client's text.
+    void count(String operation, Ending ending, long elapsedNanos);
+
+    /// How a request has ended.
+    enum Ending {
+        DONE,
+        /// The request was wrong, or its condition did not hold.
+        REJECTED,
+        /// The cluster could not carry it out.
+        REFUSED,
+        UNKNOWN
+    }
+}

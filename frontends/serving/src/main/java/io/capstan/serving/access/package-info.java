@@ -1,0 +1,5 @@
+/// Who a gateway's client is, and what it may do.
+@NullMarked
+package io.capstan.serving.access;
+
+import org.jspecify.annotations.NullMarked;

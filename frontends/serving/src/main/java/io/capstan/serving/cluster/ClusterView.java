@@ -1,0 +1,38 @@
+package io.capstan.serving.cluster;
+
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+import java.util.Optional;
+
+/// What this node knows of the cluster. No call waits, and any answer may be a moment old.
+public interface ClusterView {
+    ClusterId clusterId();
+
+    NodeId self();
+
+    /// The node's hybrid clock.
+    HybridTime time();
+
+    /// All members by id, this one included.
+    List<ClusterNode> nodes();
+
+    Optional<TableEntry> table(String name);
+
+    /// The tables whose names begin with this prefix.
+    List<TableEntry> tables(String prefix);
+
+    /// In the order of their keys.
+    List<ShardDescriptor> shards(TableId table);
+
+    /// Empty if this node knows of none.
+    Optional<NodeId> leader(ShardId shard);
+
+    /// The listener runs soon after the catalog has changed, or a node has failed or come back.
+    void onChange(Runnable listener);
+}

@@ -1,0 +1,28 @@
+package io.capstan.serving.cluster;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The thread on which a gateway runs, with its clocks and random numbers.
+public interface GatewayLoop {
+    long monotonicNanos();
+
+    long wallMillis();
+
+    /// Unpredictable, unless it is simulated; good for secrets and tokens.
+    long randomLong();
+
+    /// Runs the task after the caller has returned, and before the loop sleeps.
+    void execute(Runnable task);
+
+    /// Runs the task after the delay. Running the result cancels it.
+    Runnable schedule(Duration delay, Runnable task);
+
+    /// Computes on another thread, and gives the result to `then` on the loop. `work` must not
+    /// touch anything that the loop changes. If it throws, `failed` gets the exception.
+    <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed);
+
+    /// Logs an exception that shows a defect in Capstan. A simulation fails.
+    void reportDefect(Throwable defect);
+}
