@@ -178,6 +178,11 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+    public void confirmLocks(String keyspace) {
+        read(keyspace, table -> waiter.await(transaction.confirmLocksAsync(table)));
+    }
+
+    @Override
     public void confirmLock(String keyspace, Bytes key) {
         read(keyspace, table -> waiter.await(transaction.confirmLockAsync(table, key)));
     }

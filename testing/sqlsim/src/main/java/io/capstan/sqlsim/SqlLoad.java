@@ -307,7 +307,8 @@ final class SqlLoad implements ClientLoad {
                                             try {
                                                 work.accept(process);
                                             } catch (SqlException failure) {
-                                                if (!SqlAttempt.isTemporary(failure)) throw failure;
+                                                if (!SqlAttempt.isTemporary(failure, run))
+                                                    throw failure;
                                             } catch (BackupException | CapstanException failure) {
                                                 world.logEvent(
                                                         0,

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements on the event loop, beside the same statements in a thread.
 @Tag("slow")
@@ -133,6 +135,61 @@ class ShortStatementsTest extends SimulatedSqlCases {
         assertThat(requestsOf("insert into log values ('b')")).isEmpty();
         assertThat(requestsOf("select n from t where id = 1")).isEmpty();
         assertThat(requestsOf("commit")).containsExactly("commit");
+    }
+
+    @Test
+    void aTriggerThatOnlyComputesAndInsertsRunsOnTheLoop() {
+        useTrigger("insert into revisions values (old.id, old.n); new.n := new.n + 100");
+        long before = session.completedOnLoop();
+        assertThat(requestsOf("update t set n = 1 where id = 1"))
+                .containsExactly("read", "read", "commit");
+        assertThat(session.completedOnLoop()).isGreaterThan(before);
+        assertThat(answer(session, "select * from revisions order by id"))
+                .isEqualTo("[[1, 10], [2, 20]]");
+        run(session, "update t set n = 1 where id = 1");
+        assertThat(answer(session, "update t set n = 1 where id = 1")).startsWith("23505");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "insert into revisions values (old.id, old.n); return null",
+                "insert into revisions select id, n from t where id = old.id"
+            })
+    void aTriggerThatReadsOrSkipsItsRowWaitsForTheRowsHolder(String body) {
+        useTrigger(body);
+        run(other, "begin", "select n from t where id = 1 for update");
+        var _ = start(session, "update t set n = 1 where id = 1");
+        run(
+                other,
+                "set session_replication_role = replica",
+                "update t set n = 11 where id = 1",
+                "commit");
+        pass(1);
+        assertThat(run(other, "select n from revisions where id = 1")).containsExactly(11L);
+    }
+
+    @Test
+    void aTriggerOnTheLoopFollowsItsNewDefinition() {
+        useTrigger("new.n := 1");
+        run(other, triggerFunction("new.n := 2"));
+        assertThat(run(session, "update t set n = 0 where id = 1 returning n")).containsExactly(2L);
+    }
+
+    /// Its first call compiles it, on a thread.
+    private void useTrigger(String body) {
+        run(
+                session,
+                "create table revisions (id int, n int, primary key (id, n))",
+                triggerFunction(body),
+                "create trigger changed before update on t for each row execute function changed()",
+                "update t set n = 0 where id = 2");
+    }
+
+    private static String triggerFunction(String body) {
+        return "create or replace function changed() returns trigger language plpgsql as 'begin "
+                + body
+                + "; return new; end'";
     }
 
     @Test

@@ -104,6 +104,12 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.confirmLock(table.entry(), key));
     }
 
+    /// See [TransactionCore#confirmLocks].
+    @Internal
+    public CompletionStage<?> confirmLocksAsync(Table table) {
+        return port.start(() -> core.confirmLocks(table.entry()));
+    }
+
     /// Passes every row in [from, until) to `seen`; an empty `until` means no bound. Hash tables
     /// return rows in the order of their keys' hashes.
     public void scan(Table table, Bytes from, Bytes until, Consumer<Row> seen) {

@@ -209,6 +209,11 @@ public final class TransactionCore {
                 true, () -> reads.fetch(buffer.of(entry), List.of(key), Optional.of(locking)));
     }
 
+    /// [#confirmLock] for all keys that the transaction has locked in the table.
+    public AsyncResult<Nothing> confirmLocks(TableEntry entry) {
+        return readStep(true, () -> reads.lockAgain(buffer.of(entry)));
+    }
+
     private static Map<Bytes, Row> rowsOf(
             TableBuffer table, Collection<Bytes> keys, Map<Bytes, Row> stored) {
         Map<Bytes, Row> rows = new LinkedHashMap<>();

@@ -23,8 +23,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +155,21 @@ final class TransactionReads {
                             })
                     .map(unused -> Optional.empty());
         });
+    }
+
+    /// Takes each lock in the table again, in the mode that it has.
+    AsyncResult<Nothing> lockAgain(TableBuffer table) {
+        Map<LockMode, List<Bytes>> keys = new TreeMap<>();
+        table.locked.forEach(
+                (key, held) -> keys.computeIfAbsent(held.mode(), _ -> new ArrayList<>()).add(key));
+        return AsyncResult.forEach(
+                List.copyOf(keys.entrySet()),
+                same ->
+                        fetch(
+                                        table,
+                                        same.getValue(),
+                                        Optional.of(new Locking(same.getKey(), WaitPolicy.WAIT)))
+                                .map(_ -> Nothing.NOTHING));
     }
 
     static List<Bytes> takeBatch(SortedSet<Bytes> keys) {

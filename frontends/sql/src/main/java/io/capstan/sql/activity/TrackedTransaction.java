@@ -69,6 +69,11 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+    public void confirmLocks(String keyspace) {
+        store.confirmLocks(keyspace);
+    }
+
+    @Override
     public void confirmLock(String keyspace, Bytes key) {
         store.confirmLock(keyspace, key);
     }

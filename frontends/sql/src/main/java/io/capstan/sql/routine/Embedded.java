@@ -58,6 +58,7 @@ public abstract sealed class Embedded permits EmbeddedStatement, EmbeddedExpress
 
     /// Binds with the variables as they are in `frame`.
     public <T extends @Nullable Object> T bind(Frame frame, Function<Variables, T> binding) {
+        frame.session().requireThread();
         boundFor = null;
         assumptions.clear();
         T bound = binding.apply(new FrameVariables(frame));

@@ -27,6 +27,9 @@ public interface RoutineSession {
 
     StatementContext context();
 
+    /// Call it before work that is too long for the event loop, or that cannot be repeated.
+    void requireThread();
+
     /// The memory of the running statement.
     MemoryBudget memory();
 

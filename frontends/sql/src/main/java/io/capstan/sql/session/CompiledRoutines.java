@@ -49,6 +49,7 @@ final class CompiledRoutines {
             if (each.tableOid() == tableOid
                     && each.argumentTypes().equals(argumentTypes)
                     && Converter.same(each.routine().resultType(), resultType)) return each;
+        session.requireThread();
         Specialization routine =
                 Specialization.of(definition(oid, names), argumentTypes, resultType, names);
         known.add(new Compiled(routine, compile(routine, session), argumentTypes, tableOid));

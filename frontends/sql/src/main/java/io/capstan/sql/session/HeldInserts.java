@@ -2,6 +2,11 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.write.RowRules;
+import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
@@ -9,21 +14,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rows of a routine's repeated INSERT in batches, since each write of a unique key
 /// costs a round trip. That is what loops and the triggers of audit tables do most.
 ///
-/// Nothing can tell the difference, except that a violated constraint fails the statement a little
-/// later:
-/// 1. The rows are written before any other statement, notice or exception block, and when their
-///    routine or a series of triggers ends.
-/// 2. No exception block is open, so no handler can see what the routine has done since.
-/// 3. The INSERT reads nothing, and its table has no triggers, policies or foreign keys from or to
+/// A routine cannot tell the difference, except that a duplicate key fails its statement a little
+/// later, and sequences may have advanced by then:
+/// 1. A row gets its defaults and passes its checks at once, with the settings and the role of that
+///    moment. Only the write waits.
+/// 2. The rows are written before any other statement, notice, exception block or function with an
+///    effect, and when their routine or a series of triggers ends.
+/// 3. No exception block is open, so no handler can see what the routine has done since.
+/// 4. The INSERT reads nothing, and its table has no triggers, policies or foreign keys from or to
 ///    it.
-/// 4. It has run once in the ordinary way, so a change of its table fails the transaction in either
-///    case.
+/// 5. It has run once in the ordinary way, so a change of its table fails the transaction in either
+///    case. On the event loop it need not have: a thread repeats whatever fails there.
 final class HeldInserts {
     /// With so many rows or bytes, they are written.
     private static final int MAX_ROWS = 4000;
@@ -33,10 +42,24 @@ final class HeldInserts {
     /// Further statements run in the ordinary way.
     private static final int MAX_PLANS = 16;
 
+    /// The volatile functions that defaults and audit rows call for each row.
+    private static final Set<String> FUNCTIONS_WITHOUT_EFFECT =
+            new TreeSet<>(
+                    List.of(
+                            "nextval",
+                            "currval",
+                            "lastval",
+                            "random",
+                            "clock_timestamp",
+                            "gen_random_uuid",
+                            "uuid_generate_v4"));
+
+    @SuppressWarnings("ArrayRecordComponent") // rows are never compared
+    private record Row(WritableTable table, @Nullable Object[] values) {}
+
     private final SessionContext context;
     private final List<RowPlan> known = new ArrayList<>();
-    private Map<WritableTable, List<@Nullable Object[]>> rows = new LinkedHashMap<>();
-    private int rowCount;
+    private List<Row> rows = new ArrayList<>();
     private long heapBytes;
 
     HeldInserts(SessionContext context) {
@@ -50,35 +73,61 @@ final class HeldInserts {
     }
 
     boolean takes(RowPlan plan) {
-        return known.contains(plan);
+        return known.contains(plan)
+                || (context.deadline().maySuspend() && plan.independentTarget() != null);
     }
 
     /// Returns the number of rows.
     int add(RowPlan plan, @Nullable Object[] parameters) {
+        WritableTable table = Objects.requireNonNull(plan.independentTarget());
         List<@Nullable Object[]> added = plan.newRows(parameters);
-        rows.computeIfAbsent(
-                        Objects.requireNonNull(plan.independentTarget()), _ -> new ArrayList<>())
-                .addAll(added);
-        rowCount += added.size();
-        for (@Nullable Object[] row : added)
+        var rules = new RowRules(table, context);
+        for (@Nullable Object[] row : added) {
+            rules.validate(row);
+            rows.add(new Row(table, row));
             for (Object value : row) heapBytes += Values.sizeBytes(value);
-        if (rowCount >= MAX_ROWS || heapBytes >= MAX_HEAP_BYTES) write();
+        }
+        if (rows.size() >= MAX_ROWS || heapBytes >= MAX_HEAP_BYTES) write();
         return added.size();
     }
 
+    /// No rollback undoes `setval` or an advisory lock, and other sessions can wait for them.
+    void beforeCall(FunctionDefinition function) {
+        if (!rows.isEmpty()
+                && function.volatility() == Volatility.VOLATILE
+                && !FUNCTIONS_WITHOUT_EFFECT.contains(function.name())) write();
+    }
+
     void write() {
-        if (rowCount == 0) return;
-        Map<WritableTable, List<@Nullable Object[]>> all = rows;
+        if (rows.isEmpty()) return;
+        List<Row> all = rows;
         discard();
-        context.publishWrites();
+        if (all.stream().anyMatch(row -> mayHaveEarlierWrites(row.table.definition())))
+            context.publishWrites();
         SessionContext.Enclosing enclosing = context.beginNested(false);
         try {
-            all.forEach((WritableTable table, List<@Nullable Object[]> batch) ->
-                    context.writes().writer(table).insert(batch));
-            context.writes().finish();
+            insert(all, context.writes());
         } finally {
             context.endNested(enclosing);
         }
+    }
+
+    /// Publishing the statement's own writes costs it a read of their rows.
+    private boolean mayHaveEarlierWrites(TableDefinition table) {
+        return context.view().isUsed(table.oid()) || !table.traits().parentOids().isEmpty();
+    }
+
+    /// One round trip for each table takes the locks. Then the first duplicate is the one that
+    /// fails.
+    private static void insert(List<Row> all, StatementWrites writes) {
+        Map<WritableTable, List<@Nullable Object[]>> byTable = new LinkedHashMap<>();
+        for (Row row : all)
+            byTable.computeIfAbsent(row.table, _ -> new ArrayList<>()).add(row.values);
+        byTable.forEach((WritableTable table, List<@Nullable Object[]> batch) ->
+                writes.writer(table).lockKeysOf(batch, List.of()));
+        for (Row row : all) writes.writer(row.table).insertValidated(row.values);
+        byTable.keySet().forEach(table -> writes.writer(table).endBatch());
+        writes.finish();
     }
 
     /// Runs the work, and then writes the rows. Their errors come before one of the work.
@@ -96,8 +145,7 @@ final class HeldInserts {
     }
 
     private void discard() {
-        if (rowCount > 0) rows = new LinkedHashMap<>();
-        rowCount = 0;
+        if (!rows.isEmpty()) rows = new ArrayList<>();
         heapBytes = 0;
     }
 

@@ -52,7 +52,12 @@ final class NestedStatements {
                 || !(statement.cachedPlan(frame) instanceof Cached(RowPlan plan))
                 || !held.takes(plan)
                 || plan.isOutdated()) return null;
-        return new RoutineSession.Outcome(null, held.add(plan, frame.values()), List.of());
+        try {
+            return new RoutineSession.Outcome(null, held.add(plan, frame.values()), List.of());
+        } catch (SqlException error) {
+            if (error.state().isConstraintViolation()) context.access().hideValuesIn(error);
+            throw error;
+        }
     }
 
     RoutineSession.Outcome run(
@@ -60,6 +65,7 @@ final class NestedStatements {
             Frame frame,
             long maxRows,
             @Nullable List<@Nullable Object[]> rows) {
+        context.deadline().requireThread();
         Statement syntax = statement.syntax();
         StatementNames.requireAllowed(syntax, frame.isReadOnly());
         if (syntax instanceof Ddl ddl && ConcurrentIndexes.handles(ddl))

@@ -312,8 +312,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     /// A routine that has been replaced must not run, because not all its effects can be undone.
     void verifyCatalogForRoutines() {
-        deadline.requireThread();
-        if (!catalogVerifiedForRoutines) transaction().verifyCatalog();
+        if (!catalogVerifiedForRoutines) transaction().verifyCatalogVersion();
         catalogVerifiedForRoutines = true;
     }
 

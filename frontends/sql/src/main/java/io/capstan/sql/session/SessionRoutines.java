@@ -10,6 +10,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.function.TriggerCall;
@@ -47,6 +48,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Calls the routines of one session, and gives their bodies what they need of it.
+///
+/// A trigger can run on the event loop, as a part of a [ShortRun], while it only computes and
+/// [inserts rows][HeldInserts]. It then reads nothing, so its statement may stay optimistic. All
+/// else needs a thread.
 final class SessionRoutines implements RoutineCalls, RoutineSession {
     /// No statement can name a savepoint so.
     private static final String SUBTRANSACTION = "";
@@ -84,6 +89,15 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         return !frames.isEmpty();
     }
 
+    void beforeCall(FunctionDefinition function) {
+        held.beforeCall(function);
+    }
+
+    @Override
+    public void requireThread() {
+        context.deadline().requireThread();
+    }
+
     @Override
     public @Nullable Object call(int oid, Arguments arguments) {
         return call(oid, arguments, null);
@@ -97,6 +111,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     }
 
     private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
+        requireThread();
         context.access().requireExecute(oid);
         ResolvedCall call = arguments.call();
         if (frames.isEmpty()) held.forgetPlans();
@@ -137,6 +152,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public List<SqlType> query(String sql, Consumer<@Nullable Object[]> rows) {
+        requireThread();
         beforeCall();
         StatementResult enclosing = context.state().cursors().suspendRunning();
         atomicCalls++;
@@ -173,6 +189,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         beforeCall();
         RoutineDefinition routine = CompiledRoutines.definition(oid, names());
         RoutineOptions options = routine.options();
+        if (options.isSecurityDefiner() || !options.settings().isEmpty()) requireThread();
         boolean mayCommit =
                 routine.isProcedure()
                         && routine.body().language() == RoutineDefinition.Language.PLPGSQL
@@ -329,6 +346,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public List<Statement> parse(String text) {
+        requireThread();
         return context.accounting().parseNested(text, context.settings()::notice);
     }
 
@@ -351,6 +369,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     /// succeed.
     @Override
     public @Nullable SqlException inSubtransaction(Runnable work) {
+        requireThread();
         TransactionState state = context.state();
         held.write();
         if (!frame().isReadOnly()) context.publishWrites();
@@ -404,6 +423,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public void notice(Notice notice) {
+        requireThread();
         held.write();
         if (context.routineNotices().isFull()) context.forbidRepetition();
         if (context.routineNotices().isNew(notice)) context.settings().notice(notice);
@@ -421,6 +441,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public String unusedCursorName() {
+        requireThread();
         String name;
         do name = "<unnamed portal " + ++cursorNumber + ">";
         while (hasCursor(name));

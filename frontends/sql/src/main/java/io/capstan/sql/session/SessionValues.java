@@ -127,6 +127,7 @@ final class SessionValues
     @Override
     public void beforeCall(FunctionDefinition function) {
         context.deadline().loop().beforeCall(function);
+        context.routines().beforeCall(function);
     }
 
     @Override

@@ -100,6 +100,9 @@ public interface KvTransaction {
     /// changed.
     default void confirmLock(String keyspace, Bytes key) {}
 
+    /// The same for all its locks in the keyspace.
+    default void confirmLocks(String keyspace) {}
+
     /// Buffers a write. The value can be empty.
     void put(String keyspace, Bytes key, Bytes value);
 

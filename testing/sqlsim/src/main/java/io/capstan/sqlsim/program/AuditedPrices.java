@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /// Changes prices, while a migration replaces the trigger that writes their history. Each version
 /// of it marks its entries with a number of its own, and the migration marks the older ones. Two
-/// more triggers count the changes, one of them at the commit.
+/// more triggers count the changes, one of them at the commit and only for even ids, so that the
+/// others can change on the event loop.
 ///
 /// Laws: every committed change has one entry, the entries of a price form a chain, both counts are
 /// theirs, and all entries have the same mark.
@@ -32,7 +33,7 @@ final class AuditedPrices implements Program {
                         "write_history",
                         "INSERT INTO history VALUES (NEW.value, OLD.value, NEW.id, TG_ARGV[0]::bigint)"),
                 "CREATE TRIGGER numbered BEFORE UPDATE ON prices FOR EACH ROW EXECUTE FUNCTION next_change()",
-                "CREATE CONSTRAINT TRIGGER counted AFTER UPDATE ON prices INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION count_change()",
+                "CREATE CONSTRAINT TRIGGER counted AFTER UPDATE ON prices INITIALLY DEFERRED FOR EACH ROW WHEN (NEW.id % 2 = 0) EXECUTE FUNCTION count_change()",
                 "CREATE TRIGGER audited" + EVENT + "(0)");
     }
 
@@ -74,14 +75,18 @@ final class AuditedPrices implements Program {
                 "UPDATE prices SET value = (ARRAY"
                         + Stream.generate(() -> changes.add(attempt)).limit(PRICES).toList()
                         + ")[id]");
+        attempt.markOnCommit(ObjectPrograms.Mark.TRIGGER_INSERTED_BATCH);
     }
 
     private static void setPrice(SqlAttempt attempt, long value) {
+        long onLoop = attempt.connection().completedOnLoop();
         attempt.executeOnOneRow(
                 "UPDATE prices SET value = $1 WHERE id = $2",
                 value,
                 attempt.run.random().between(1, PRICES));
         attempt.markOnCommit(ObjectPrograms.Mark.TRIGGER_FIRED);
+        if (attempt.connection().completedOnLoop() > onLoop)
+            attempt.markOnCommit(ObjectPrograms.Mark.TRIGGER_RAN_ON_LOOP);
     }
 
     /// Like an application that backfills what the old trigger has not done, it relies on seeing
@@ -119,7 +124,7 @@ final class AuditedPrices implements Program {
                 "prices whose changes were miscounted",
                 """
                 SELECT * FROM prices JOIN counts USING (id)
-                WHERE changes <> counts.value OR changes <> (SELECT count(*) FROM history WHERE price = prices.id)\
+                WHERE (id % 2 = 0 AND changes <> counts.value) OR changes <> (SELECT count(*) FROM history WHERE price = prices.id)\
                 """);
         List<Long> versions = audit.query("SELECT DISTINCT version FROM history").numbers();
         audit.require(

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 /// Changes the ranks of a few players. A deferrable key keeps them unique, so a transaction may
 /// pass through states with equal ranks.
 ///
-/// Law: no committed state has a rank twice.
+/// Laws: no committed state has a rank twice, and a swap of locked ranks meets no duplicate.
 final class Rankings implements Program {
     private static final int PLAYERS = 4;
     private static final int RANKS = 6;
@@ -25,8 +25,6 @@ final class Rankings implements Program {
 
     @Override
     public void run(SqlAttempt attempt) {
-        // Also a swap can meet a duplicate, if a change of leader has ended its locks.
-        attempt.allow(SqlState.UNIQUE_VIOLATION);
         attempt.begin();
         if (attempt.run.random().chance(0.3)) swap(attempt);
         else claim(attempt);
@@ -45,6 +43,7 @@ final class Rankings implements Program {
 
     /// Sessions that run together all want the lowest free rank.
     private static void claim(SqlAttempt attempt) {
+        attempt.allow(SqlState.UNIQUE_VIOLATION);
         Randomness random = attempt.run.random();
         List<Long> taken = attempt.execute("SELECT value FROM players").numbers();
         if (taken.stream().distinct().count() < PLAYERS)

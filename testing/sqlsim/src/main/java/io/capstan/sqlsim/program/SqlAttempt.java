@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class SqlAttempt {
     /// What the manual tells applications to expect, besides an unknown commit.
     private static final Set<String> TEMPORARY_FAILURES =
-            Set.of("40001", "40P01", "53000", "55P03", "57P03", "72000");
+            Set.of("40001", "40P01", "55P03", "57P03", "72000");
 
     private static final double CHANCE_OF_LONG_PAUSE = 0.25;
     private static final int MAX_PAUSE_MILLIS = 400;
@@ -58,14 +58,16 @@ public final class SqlAttempt {
         } catch (SqlException failure) {
             if (failure.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN)
                 return OperationOutcome.INFO;
-            if (!isTemporary(failure) && !allowedFailures.contains(failure.state())) throw failure;
+            if (!isTemporary(failure, run) && !allowedFailures.contains(failure.state()))
+                throw failure;
             if (connection.isInBlock()) execute("ROLLBACK");
             return OperationOutcome.FAIL;
         }
     }
 
-    public static boolean isTemporary(SqlException failure) {
+    public static boolean isTemporary(SqlException failure, SqlRun run) {
         return TEMPORARY_FAILURES.contains(failure.state().code())
+                || (failure.state() == SqlState.INSUFFICIENT_RESOURCES && run.hasShortQueues())
                 || (failure.state() == SqlState.QUERY_CANCELED
                         && failure.getMessage().contains("statement timeout"));
     }

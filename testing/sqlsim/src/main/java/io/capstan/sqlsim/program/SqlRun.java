@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.program;
 
+import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
@@ -71,6 +72,14 @@ public final class SqlRun {
 
     long clockErrorMillis() {
         return run.config().clockErrorMillis();
+    }
+
+    /// Whether the seed has made a replica's queues so short that a few sessions can overload it.
+    boolean hasShortQueues() {
+        ReplicationOptions options = run.config().replication();
+        return options.maxPendingReads() < ReplicationOptions.DEFAULT.maxPendingReads()
+                || options.maxUncommittedEntries()
+                        < ReplicationOptions.DEFAULT.maxUncommittedEntries();
     }
 
     boolean isReadCommitted() {

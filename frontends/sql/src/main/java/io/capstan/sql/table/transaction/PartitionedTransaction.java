@@ -84,6 +84,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     }
 
     @Override
+    public void confirmLocks(String keyspace) {
+        store.confirmLocks(keyspace);
+    }
+
+    @Override
     public void confirmLock(String keyspace, Bytes key) {
         store.confirmLock(keyspace, PartitionedKeys.stored(keyspace, key));
     }

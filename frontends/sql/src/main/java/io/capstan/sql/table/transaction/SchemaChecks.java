@@ -112,6 +112,10 @@ final class SchemaChecks {
         return verifiedInStatement && verified.containsAll(written);
     }
 
+    boolean wasVerifiedInStatement() {
+        return verifiedInStatement;
+    }
+
     boolean wasEverVerified() {
         return everVerified;
     }

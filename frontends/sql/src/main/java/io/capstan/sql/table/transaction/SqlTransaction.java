@@ -380,6 +380,13 @@ public final class SqlTransaction {
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
     }
 
+    /// Call it before a check over several rows fails. A lock ends with its leader, and others may
+    /// then take the values that this transaction has read under it. That is a conflict, which a
+    /// retry resolves.
+    public void confirmLocks(TableDefinition table) {
+        if (!table.storage().isTemporary()) store.confirmLocks(table.storage().keyspace().name());
+    }
+
     /// The commit will verify that there is no row at or just after this key, so a load must not
     /// put one there from outside the transaction.
     void relyOnAbsence(Bytes key) {
@@ -409,6 +416,11 @@ public final class SqlTransaction {
         if (needsNoCatalogRead || checks.isUpToDate()) return;
         // Reading a key that never exists adds no conflict under SERIALIZABLE.
         var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+    }
+
+    /// The same, but tables that were written since the statement's last check can wait.
+    public void verifyCatalogVersion() {
+        if (!checks.wasVerifiedInStatement()) verifyCatalog();
     }
 
     /// Verifies the catalog unless the transaction has already done so.

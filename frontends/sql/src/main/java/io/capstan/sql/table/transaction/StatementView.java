@@ -82,9 +82,13 @@ public final class StatementView {
         usedTableOids.add(table.oid());
     }
 
+    public boolean isUsed(int tableOid) {
+        return usedTableOids.contains(tableOid);
+    }
+
     public boolean isUsedAround(int tableOid) {
         return enclosing != null
-                && (enclosing.usedTableOids.contains(tableOid) || enclosing.isUsedAround(tableOid));
+                && (enclosing.isUsed(tableOid) || enclosing.isUsedAround(tableOid));
     }
 
     /// The statement has read all its rows.

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.store.Suspension;
 import io.capstan.sql.type.RecordValue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,7 +85,11 @@ final class ChosenTriggers {
         for (Choice choice : beforeRow) {
             if (!choice.condition.test(change)) continue;
             RecordValue result = choice.trigger.fire(operation, change, List.of(), context);
-            if (result == null) return false;
+            if (result == null) {
+                // No commit verifies a row that is not written, so it must have been locked.
+                if (!context.transaction().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
+                return false;
+            }
             if (after == null) continue;
             for (int i = 0; i < choice.trigger.width(); i++) after[i] = result.values().get(i);
             changed.accept(choice.trigger.definition());

@@ -95,10 +95,11 @@ public final class ExclusionChecks {
             if (again != null && again.rowKey().equals(other.rowKey())) break;
         }
         Exclusion.Member other = firstConflict(member, rows()::scanVerified);
-        if (other != null)
-            throw violation(
-                    "conflicting key value violates exclusion constraint \"%s\"",
-                    member, "existing key", other);
+        if (other == null) return;
+        context.transaction().confirmLocks(table.definition());
+        throw violation(
+                "conflicting key value violates exclusion constraint \"%s\"",
+                member, "existing key", other);
     }
 
     private Exclusion.@Nullable Member firstConflict(

@@ -105,7 +105,7 @@ public final class RowRules {
                 .apply(value, context.functions());
     }
 
-    void validate(@Nullable Object[] row) {
+    public void validate(@Nullable Object[] row) {
         for (int i = 0; i < columns.size(); i++) {
             // No cast has seen a NULL that COPY or SET NULL has put there.
             if (row[i] == null && columns.get(i).type().isDomain())

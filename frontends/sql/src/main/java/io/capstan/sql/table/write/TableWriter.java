@@ -69,6 +69,12 @@ public sealed class TableWriter permits TreeWriter {
         endBatch();
     }
 
+    /// Inserts a row that has passed [RowRules#validate], into a table without foreign keys.
+    public void insertValidated(@Nullable Object[] row) {
+        addValidated(rules.keyed(row), null);
+        statistics.rowsChanged(table.definition(), 1, 1);
+    }
+
     /// Applies changes in order, with at most one round trip. New rows must be complete.
     public void apply(List<RowChange> changes) {
         store(changes);
@@ -259,6 +265,10 @@ public sealed class TableWriter permits TreeWriter {
 
     private void add(KeyedRow row, @Nullable KeyedRow predecessor) {
         rules.validate(row.values());
+        addValidated(row, predecessor);
+    }
+
+    private void addValidated(KeyedRow row, @Nullable KeyedRow predecessor) {
         if (!stored.hasRowId() && buffer.current(row.key()) != null)
             throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
         buffer.write(row.key(), rules.encode(row.values()));
