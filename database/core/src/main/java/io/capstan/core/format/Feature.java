@@ -110,7 +110,15 @@ public enum Feature {
 
     /// SQL's types, routines, triggers and other catalog entries beyond schemas and relations, and
     /// columns of further types. An older node could not load the catalog.
-    SQL_OBJECTS(12);
+    SQL_OBJECTS(12),
+    /// The requests, log entries and results of shard programs.
+    SHARD_PROGRAMS(13),
+    /// Tables with `partitioning=prefix`. An older node would divide their partitions.
+    PREFIX_PARTITIONS(13),
+    /// Tables with `conflict=cells`. An older node could not merge their rows.
+    CELLS(13),
+    /// The tables and access keys of the gateways for DynamoDB, CQL and etcd.
+    GATEWAYS(13);
 
     private final int since;
 

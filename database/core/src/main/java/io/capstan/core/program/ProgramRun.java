@@ -1,0 +1,39 @@
+package io.capstan.core.program;
+
+/// How one run of a program has ended.
+@Internal
+public sealed interface ProgramRun {
+    /// `writes` has one entry for each changed key, in their order.
+    record Returned(Bytes output, List<Mutation> writes) implements ProgramRun {}
+
+    record Failed(boolean isOverBudget, String reason) implements ProgramRun {
+        public Outcome.Refused refusal(int kind) {
+            return new Outcome.Refused(
+                    isOverBudget ? ErrorCode.TOO_MANY_PARTS : ErrorCode.MALFORMED,
+                    "shard program " + kind + " had no effect: " + reason
+                            + (isOverBudget ? "; ask for fewer rows at once" : "; check its arguments"));
+        }
+    }
+
+    /// Runs the program. Only the exceptions of `source` pass.
+    static ProgramRun of(
+            ShardProgram program,
+            Bytes arguments,
+            RowSource source,
+            KeyRange keys,
+            HybridTime time,
+            ProgramBudget budget) {
+        ProgramRows rows = new ProgramRows(source, keys, time, budget);
+        ProgramRun own;
+        try {
+            Bytes output = program.run(arguments, rows);
+            own =
+                    output.length() <= ProgramBudget.MAX_OUTPUT_BYTES
+                            ? new Returned(output, rows.writes())
+                            : new Failed(true, "its output has " + output.length() + " bytes");
+        } catch (RuntimeException | StackOverflowError e) {
+            own = new Failed(false, "it threw " + e);
+        }
+        return rows.end(own);
+    }
+}

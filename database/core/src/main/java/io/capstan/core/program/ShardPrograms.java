@@ -1,0 +1,32 @@
+package io.capstan.core.program;
+
+/// The programs that a node knows, by kind. All nodes of a cluster know the same ones.
+///
+/// Kinds are stored in logs and never reused: 1 to 15 are built in, 16 to 31 belong to DynamoDB's
+/// gateway, 32 to 47 to etcd's, 48 to 63 to CQL's, and those from 1,000 to tests.
+@Internal
+public final class ShardPrograms {
+    public static final ShardPrograms BUILT_IN =
+            new ShardPrograms(new TreeMap<>())
+                    .with(RangePrograms.DELETE, RangePrograms.DELETION)
+                    .with(RangePrograms.COUNT, RangePrograms.COUNTING);
+
+    private final SortedMap<Integer, ShardProgram> byKind;
+
+    private ShardPrograms(SortedMap<Integer, ShardProgram> byKind) {
+        this.byKind = byKind;
+    }
+
+    public ShardPrograms with(int kind, ShardProgram program) {
+        Invariant.check(find(kind).isEmpty(), "two programs have the kind %s", kind);
+        SortedMap<Integer, ShardProgram> all = new TreeMap<>(byKind);
+        all.put(kind, program);
+        return new ShardPrograms(all);
+    }
+
+    public Optional<ShardProgram> find(int kind) {
+        return kind == Deadline.FIRE
+                ? Optional.of((key, rows) -> Deadline.fire(key, rows, this))
+                : Optional.ofNullable(byKind.get(kind));
+    }
+}
