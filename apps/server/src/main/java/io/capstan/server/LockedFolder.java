@@ -2,6 +2,7 @@ package io.capstan.server;
 
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.node.recovery.StoppedFolder;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.PortFailure;
@@ -57,6 +58,11 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
     @Override
     public Disk disk() {
         return disk;
+    }
+
+    @Override
+    public ShardPrograms programs() {
+        return GatewayPrograms.all();
     }
 
     @Override

@@ -186,7 +186,15 @@ public final class NodeRunner implements AutoCloseable {
                                     ScanProgramRunner.INSTANCE,
                                     BackgroundPriorities::lowerThisThread,
                                     this::readFinished));
-            Ports ports = new Ports(links, disk, store, readers, clock, new SystemEntropy());
+            Ports ports =
+                    new Ports(
+                            links,
+                            disk,
+                            store,
+                            readers,
+                            clock,
+                            new SystemEntropy(),
+                            GatewayPrograms.all());
             NodeMetrics metrics = telemetry.metrics();
             metrics.registerCounter(
                     NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);

@@ -2,6 +2,7 @@ package io.capstan.placement;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import java.math.BigInteger;
@@ -16,6 +17,13 @@ public final class ShardRanges {
     private static final BigInteger HASHES = BigInteger.ONE.shiftLeft(Long.SIZE);
 
     private ShardRanges() {}
+
+    /// The ranges of a new table's shards.
+    public static List<KeyRange> of(TablePolicy policy) {
+        return policy.keepsPrefixes()
+                ? evenly(policy.shards())
+                : of(policy.partitioning(), policy.shards());
+    }
 
     /// The ranges of `shards` new shards. A range table starts with one shard, because nothing is
     /// known yet about its keys.

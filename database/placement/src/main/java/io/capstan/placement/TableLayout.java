@@ -40,7 +40,7 @@ public final class TableLayout {
                 ring.size(),
                 policy.replicas());
         List<ShardDescriptor> shards = new ArrayList<>(policy.shards());
-        for (KeyRange range : ShardRanges.of(policy.partitioning(), policy.shards())) {
+        for (KeyRange range : ShardRanges.of(policy)) {
             ShardId shard = new ShardId(first.value() + shards.size());
             List<Member> members = members(nodes(shard, policy, ring, rule));
             shards.add(

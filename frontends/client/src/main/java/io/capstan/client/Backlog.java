@@ -1,7 +1,6 @@
 package io.capstan.client;
 
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RetryAfter;
@@ -43,8 +42,6 @@ final class Backlog {
     }
 
     private static boolean mayShed(Operation operation, Requester requester) {
-        return !requester.isBackground()
-                && !operation.isTransactional()
-                && !(operation instanceof FeedPoll);
+        return !requester.isBackground() && !operation.isTransactional() && !operation.isLongPoll();
     }
 }

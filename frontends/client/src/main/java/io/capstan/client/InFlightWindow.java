@@ -10,7 +10,6 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -111,7 +110,7 @@ final class InFlightWindow {
     }
 
     private static boolean isPoll(PendingRequest pending) {
-        return pending.operation() instanceof FeedPoll;
+        return pending.operation().isLongPoll();
     }
 
     private Map<Long, PendingRequest> sentLike(PendingRequest pending) {

@@ -150,6 +150,7 @@ final class ReplacedTables {
         boolean follows =
                 pending.request.shard().isNone()
                         && (operation instanceof Query.Get
+                                || operation instanceof Query.Program
                                 || operation instanceof Query.Scan
                                 || operation instanceof Command);
         return new Released(

@@ -71,6 +71,7 @@ public final class Requests {
             case Command.EvaluatedWrite effects ->
                     new Command.EvaluatedWrite(
                             expiringBy(effects.tag().expiry(), tag), effects.mutations());
+            case Command.Program program -> new Command.Program(tag, program.call());
             case Command.Merge merge -> new Command.Merge(tag, merge.mutations(), merge.rows());
             case TransactionCommand.Abort abort ->
                     new TransactionCommand.Abort(tag, abort.attempt(), abort.reason());
@@ -99,6 +100,8 @@ public final class Requests {
             case Query.Scan scan ->
                     scan.from().length() + scan.until().length() + scan.after().length();
             case Query.Digest digest -> digest.after().length();
+            case Command.Program program -> program.call().bytes();
+            case Query.Program program -> program.call().bytes();
             case FeedPoll unused -> 0;
             case CommitRequest commit -> commit.bytes();
             case AdminOperation unused -> 0;

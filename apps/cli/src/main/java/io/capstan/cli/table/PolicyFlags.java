@@ -37,7 +37,10 @@ public final class PolicyFlags {
                             "shards",
                             "N",
                             "Initial number of shards (default: 12 for hash, else 1)."),
-                    new Flag("partitioning", "HOW", "hash, range or directory (default: hash)."),
+                    new Flag(
+                            "partitioning",
+                            "HOW",
+                            "hash, range, prefix or directory (default: hash)."),
                     new Flag(
                             "version_age",
                             "TIME",

@@ -16,6 +16,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.program.Deadline;
+import io.capstan.core.program.Partitions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
@@ -25,6 +27,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
@@ -149,6 +152,8 @@ final class RequestRules {
         switch (query) {
             case Query.Get get -> get.keys().forEach(key -> require(READ, table, key));
             case Query.Scan scan -> requireRange(table, scan.from(), scan.until());
+            case Query.Program(ProgramCall call, int _) ->
+                    requireRange(table, call.keys().from(), call.keys().until());
             case FeedPoll poll -> follow(table, poll.keys());
             case Query.Digest _, TransactionQuery.ListActivity _ ->
                     require(Grant.on(READ, table.name()));
@@ -202,6 +207,7 @@ final class RequestRules {
             case Command.ConditionalWrite write ->
                     write.conditions().forEach(each -> require(READ, table, each.key()));
             case Command.EvaluatedWrite _ -> {}
+            case Command.Program program -> program(table, program.call().keys());
             // Like FindOutcome, it goes to the shards of all tables.
             case TransactionCommand.Abort abort -> {
                 requireOwn(abort.attempt());
@@ -217,6 +223,14 @@ final class RequestRules {
                     TransactionCommand.PreDecide _ ->
                     require(Grant.EVERYTHING);
         }
+    }
+
+    /// A program may read and write any of its keys. Only a grant's prefix that they all share
+    /// counts.
+    private void program(TableEntry table, KeyRange keys) {
+        Bytes shared = keys.commonPrefix();
+        require(READ, table, shared);
+        require(WRITE, table, shared);
     }
 
     private void commit(CommitRequest commit) {
@@ -318,7 +332,10 @@ final class RequestRules {
     }
 
     private void require(Privilege privilege, TableEntry table, Bytes key) {
-        require(new Grant(privilege, table.name(), key));
+        // A deadline runs a program on its whole partition.
+        boolean isDeadline =
+                privilege == WRITE && table.policy().keepsPrefixes() && Deadline.isKey(key);
+        require(new Grant(privilege, table.name(), isDeadline ? Partitions.prefixOf(key) : key));
     }
 
     private void require(Grant needed) {

@@ -63,6 +63,7 @@ record StoredPolicy(TablePolicy base, int marks) {
                                 quorum.ttl(),
                                 quorum.conditional(),
                                 quorum.sloppy())),
-                policy.commitWait());
+                policy.commitWait(),
+                policy.keepsPrefixes());
     }
 }

@@ -24,6 +24,8 @@ import java.util.SortedMap;
 /// - `floor`: the weakest level that a request may ask for; empty if any level is allowed.
 /// - `quorum`: the options of `replication=quorum`; present wherever concurrent writes are merged.
 /// - `commitWait`: writes wait out the clocks' error, so their timestamps follow real time.
+/// - `keepsPrefixes`: `partitioning=prefix`. It is a range table that begins with equal shards, and
+///   never divides the keys that share their first eight bytes.
 public record TablePolicy(
         String replication,
         int replicas,
@@ -33,7 +35,8 @@ public record TablePolicy(
         Consistency consistency,
         Optional<Consistency> floor,
         Optional<QuorumPolicy> quorum,
-        boolean commitWait) {
+        boolean commitWait,
+        boolean keepsPrefixes) {
     /// Three replicas with Raft, twelve hash shards, old versions for ten minutes.
     public static final TablePolicy DEFAULT =
             new TablePolicy(
@@ -87,10 +90,40 @@ public record TablePolicy(
                 false);
     }
 
+    /// A policy without `partitioning=prefix`.
+    public TablePolicy(
+            String replication,
+            int replicas,
+            int shards,
+            Partitioning partitioning,
+            Duration versionAge,
+            Consistency consistency,
+            Optional<Consistency> floor,
+            Optional<QuorumPolicy> quorum,
+            boolean commitWait) {
+        this(
+                replication,
+                replicas,
+                shards,
+                partitioning,
+                versionAge,
+                consistency,
+                floor,
+                quorum,
+                commitWait,
+                false);
+    }
+
     public TablePolicy {
         Invariant.check(replicas > 0, "%s replicas of %s shards", replicas, shards);
         Invariant.check(shards > 0, "%s shards of %s replicas", shards, replicas);
         Invariant.check(!versionAge.isNegative(), "versions stay %s", versionAge);
+    }
+
+    /// The value of the option `partitioning`.
+    @Internal
+    public String partitioningOption() {
+        return keepsPrefixes ? "prefix" : partitioning.name().toLowerCase(Locale.ROOT);
     }
 
     /// The protocol's name.
@@ -159,7 +192,8 @@ public record TablePolicy(
                 consistency,
                 floor,
                 merging,
-                commitWait);
+                commitWait,
+                keepsPrefixes);
     }
 
     /// @deprecated use [#withConsistency]
@@ -179,7 +213,8 @@ public record TablePolicy(
                 usual,
                 floor,
                 quorum,
-                commitWait);
+                commitWait,
+                keepsPrefixes);
     }
 
     public TablePolicy withCommitWait(boolean waits) {
@@ -192,7 +227,8 @@ public record TablePolicy(
                 consistency,
                 floor,
                 quorum,
-                waits);
+                waits,
+                keepsPrefixes);
     }
 
     /// Leaves out what is not set, as in the golden files of earlier releases.
@@ -210,6 +246,7 @@ public record TablePolicy(
                         floor,
                         quorum)
                 + (commitWait ? ", commitWait=true" : "")
+                + (keepsPrefixes ? ", keepsPrefixes=true" : "")
                 + "]";
     }
 }

@@ -64,7 +64,7 @@ public final class GuaranteeCard {
                 "%d %s by %s",
                 policy.shards(),
                 policy.shards() == 1 ? "shard" : "shards",
-                policy.partitioning().name().toLowerCase(Locale.ROOT));
+                policy.partitioningOption());
     }
 
     static String line(String name, String text) {

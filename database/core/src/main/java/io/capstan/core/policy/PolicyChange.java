@@ -137,7 +137,8 @@ public record PolicyChange(
                 from.consistency(),
                 from.floor(),
                 isChangingQuorums() ? from.quorum().map(this::withLargerQuorums) : from.quorum(),
-                from.commitWait() || to.commitWait());
+                from.commitWait() || to.commitWait(),
+                from.keepsPrefixes());
     }
 
     /// The policy by which old versions are removed: no node may still rely on a longer age.

@@ -6,7 +6,6 @@ import io.capstan.core.consistency.Trait;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -96,7 +95,7 @@ public final class PolicyOptions {
         options.put("replication", policy.replication());
         options.put("replicas", Integer.toString(policy.replicas()));
         options.put("shards", Integer.toString(policy.shards()));
-        options.put("partitioning", policy.partitioning().name().toLowerCase(Locale.ROOT));
+        options.put("partitioning", policy.partitioningOption());
         options.put("consistency", policy.consistency().toString());
         policy.floor().ifPresent(floor -> options.put("consistency_floor", floor.toString()));
         options.put("version_age", Durations.format(policy.versionAge()));

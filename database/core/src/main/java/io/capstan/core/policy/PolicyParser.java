@@ -45,7 +45,8 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
                         level("consistency", usual).orElse(usual),
                         level("consistency_floor", usual),
                         settings.merging(),
-                        commitWait(settings.traits()));
+                        commitWait(settings.traits()),
+                        keepsPrefixes());
         if (!ProtocolRegistry.BUILT_IN.all().contains(rules)
                 || settings.traits().contains(Trait.IN_MEMORY))
             policy = described(policy, rules, settings);
@@ -129,7 +130,7 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
         String value = given.value("partitioning").orElse("hash");
         return switch (value) {
             case "hash" -> Partitioning.HASH;
-            case "range" -> Partitioning.RANGE;
+            case "range", "prefix" -> Partitioning.RANGE;
             case "directory" ->
                     throw new InvalidOptionException(
                             "partitioning=directory cannot be used here; create such a table with capstan table create",
@@ -140,8 +141,12 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
         };
     }
 
+    private boolean keepsPrefixes() {
+        return given.value("partitioning").filter("prefix"::equals).isPresent();
+    }
+
     private int shards(Partitioning partitioning) {
-        boolean whole = partitioning == Partitioning.RANGE;
+        boolean whole = partitioning == Partitioning.RANGE && !keepsPrefixes();
         int shards =
                 given.number("shards", whole ? 1 : TablePolicy.DEFAULT.shards(), 1, MAX_SHARDS);
         if (whole && shards != 1)

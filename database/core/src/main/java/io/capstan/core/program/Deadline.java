@@ -1,5 +1,13 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import java.util.Optional;
+
 /// A program that the shard's leader runs through the log once a time has come, on one partition of
 /// a table with `partitioning=prefix`.
 ///
@@ -35,7 +43,12 @@ public record Deadline(long atMillis, long graceMillis, int kind, Bytes argument
     /// The value of its row.
     public Bytes encode() {
         WireWriter out = new WireWriter(24 + arguments.length());
-        return out.u8(FORMAT).i64(atMillis).varint(graceMillis).varint(kind).bytes(arguments).bytes();
+        return out.u8(FORMAT)
+                .i64(atMillis)
+                .varint(graceMillis)
+                .varint(kind)
+                .bytes(arguments)
+                .bytes();
     }
 
     /// Empty if the value is no deadline; any client can write any row.
@@ -43,7 +56,8 @@ public record Deadline(long atMillis, long graceMillis, int kind, Bytes argument
         try {
             WireReader in = new WireReader(value);
             return in.u8() == FORMAT
-                    ? Optional.of(new Deadline(in.i64(), in.varint(), (int) in.varint(), in.bytes()))
+                    ? Optional.of(
+                            new Deadline(in.i64(), in.varint(), (int) in.varint(), in.bytes()))
                     : Optional.empty();
         } catch (MalformedDataException e) {
             return Optional.empty();

@@ -1,5 +1,9 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.shard.KeyRange;
+
 /// The partitions of a table with `partitioning=prefix`: the keys that share their first eight
 /// bytes. A partition is always in one shard.
 @Internal

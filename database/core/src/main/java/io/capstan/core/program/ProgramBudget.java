@@ -1,5 +1,7 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Internal;
+
 /// What one run of a program may use. Each row that it reads or writes is a step, and its key and
 /// value count as bytes. Beyond either limit the run ends without effect.
 ///

@@ -1,5 +1,20 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /// All that a running program can see and do: the rows in [#keys], the time, and random numbers.
 ///
 /// Invariants
@@ -105,10 +120,12 @@ public final class ProgramRows {
     /// Returns how many rows there were.
     public long deleteRange(KeyRange range) {
         long[] count = {0};
-        scan(range, row -> {
-            delete(row.key());
-            return ++count[0] > 0;
-        });
+        scan(
+                range,
+                row -> {
+                    delete(row.key());
+                    return ++count[0] > 0;
+                });
         return count[0];
     }
 
@@ -134,7 +151,12 @@ public final class ProgramRows {
     private Optional<Row> rowOf(Mutation write) {
         return write instanceof Mutation.Put put
                 ? Optional.of(
-                        new Row(put.key(), put.value(), time, Bytes.EMPTY, put.expiry().resolve(time)))
+                        new Row(
+                                put.key(),
+                                put.value(),
+                                time,
+                                Bytes.EMPTY,
+                                put.expiry().resolve(time)))
                 : Optional.empty();
     }
 
@@ -152,7 +174,11 @@ public final class ProgramRows {
         if (steps > budget.steps() || bytes > budget.bytes())
             throw fail(
                     true,
-                    "it needs more than " + budget.steps() + " steps or " + budget.bytes() + " bytes");
+                    "it needs more than "
+                            + budget.steps()
+                            + " steps or "
+                            + budget.bytes()
+                            + " bytes");
     }
 
     private Stop fail(boolean isOverBudget, String reason) {
@@ -213,10 +239,14 @@ public final class ProgramRows {
             while (!isStopped && !writes.isEmpty()) {
                 Map.Entry<Bytes, Mutation> next = nextOwn();
                 if (next == null || !range.contains(next.getKey())) return;
-                if (end != null && next.getKey().compareTo(end) * (backward ? -1 : 1) >= 0) return;
+                if (end != null && !comesBefore(next.getKey(), end)) return;
                 if (next.getValue() instanceof Mutation.Delete) spend(1);
                 visit(next.getKey(), rowOf(next.getValue()));
             }
+        }
+
+        private boolean comesBefore(Bytes key, Bytes other) {
+            return backward ? key.compareTo(other) > 0 : key.compareTo(other) < 0;
         }
 
         private Map.@Nullable Entry<Bytes, Mutation> nextOwn() {

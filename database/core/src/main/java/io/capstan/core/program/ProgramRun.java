@@ -1,5 +1,14 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+
 /// How one run of a program has ended.
 @Internal
 public sealed interface ProgramRun {
@@ -10,8 +19,13 @@ public sealed interface ProgramRun {
         public Outcome.Refused refusal(int kind) {
             return new Outcome.Refused(
                     isOverBudget ? ErrorCode.TOO_MANY_PARTS : ErrorCode.MALFORMED,
-                    "shard program " + kind + " had no effect: " + reason
-                            + (isOverBudget ? "; ask for fewer rows at once" : "; check its arguments"));
+                    "shard program "
+                            + kind
+                            + " had no effect: "
+                            + reason
+                            + (isOverBudget
+                                    ? "; ask for fewer rows at once"
+                                    : "; check its arguments"));
         }
     }
 

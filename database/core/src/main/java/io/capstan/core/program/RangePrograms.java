@@ -1,10 +1,18 @@
 package io.capstan.core.program;
 
-/// The built-in programs that delete and count the rows of a range, one bounded step with each call.
-/// A step is atomic, and ends with its shard at the latest.
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The built-in programs that delete and count the rows of a range, one bounded step with each
+/// call. A step is atomic, and ends with its shard at the latest.
 @Internal
 public final class RangePrograms {
-    public static final int DELETE = 1;
+    public static final int DELETE = ProgramCall.DELETE_RANGE;
     public static final int COUNT = 2;
 
     static final ShardProgram DELETION = new Step(4_096, true);
@@ -12,8 +20,8 @@ public final class RangePrograms {
 
     private RangePrograms() {}
 
-    /// The output of a step: how many rows it has met, and the first key that it has left; empty
-    /// at the end of the call's keys or of the last shard.
+    /// The output of a step: how many rows it has met, and the first key that it has left; empty at
+    /// the end of the call's keys or of the last shard.
     public record Progress(long rows, Bytes next) {
         public static Progress decode(Bytes output) {
             return new Progress(output.longAt(0), output.slice(Long.BYTES, output.length()));
@@ -48,7 +56,8 @@ public final class RangePrograms {
 
                         @Override
                         public boolean test(Row row) {
-                            if (count == maxRows || bytes >= (deletes ? MAX_BYTES / 2 : MAX_BYTES)) {
+                            if (count == maxRows
+                                    || bytes >= (deletes ? MAX_BYTES / 2 : MAX_BYTES)) {
                                 next = row.key();
                                 return false;
                             }

@@ -1,5 +1,18 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
 /// One shard in memory, on which tests run programs with the budgets and checks of a real one.
 @Internal
 public final class RowsInMemory implements RowSource {
@@ -20,7 +33,12 @@ public final class RowsInMemory implements RowSource {
             if (write instanceof Mutation.Put put)
                 rows.put(
                         put.key(),
-                        new Row(put.key(), put.value(), time, Bytes.EMPTY, put.expiry().resolve(time)));
+                        new Row(
+                                put.key(),
+                                put.value(),
+                                time,
+                                Bytes.EMPTY,
+                                put.expiry().resolve(time)));
             else rows.remove(write.key());
         return run.output();
     }

@@ -1,5 +1,8 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+
 /// Code that every replica of a shard runs when it applies a command, or that one replica runs for
 /// a query. All its writes take effect together; if it throws, none does.
 ///
@@ -10,11 +13,13 @@ package io.capstan.core.program;
 ///    that touch no row.
 /// 3. It lets the exceptions of [ProgramRows] pass.
 /// 4. Any change of its behaviour needs a new kind or a new form of arguments, and a cluster
-///    version for that. Otherwise replicas diverge during an upgrade, or when they replay their log.
+///    version for that. Otherwise replicas diverge during an upgrade, or when they replay their
+///    log.
 @Internal
 @FunctionalInterface
 public interface ShardProgram {
-    /// Returns the output. An expected failure, such as a condition that is false, is an output too.
+    /// Returns the output. An expected failure, such as a condition that is false, is an output
+    /// too.
     Bytes run(Bytes arguments, ProgramRows rows);
 
     /// Whether a call may name keys beyond the end of its shard. [ProgramRows#keys] then ends with

@@ -1,5 +1,11 @@
 package io.capstan.core.program;
 
+import io.capstan.core.Internal;
+import io.capstan.core.Invariant;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /// The programs that a node knows, by kind. All nodes of a cluster know the same ones.
 ///
 /// Kinds are stored in logs and never reused: 1 to 15 are built in, 16 to 31 belong to DynamoDB's

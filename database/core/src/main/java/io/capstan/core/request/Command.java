@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
@@ -13,6 +14,7 @@ public sealed interface Command extends Operation
         permits Command.ConditionalWrite,
                 Command.EvaluatedWrite,
                 Command.Merge,
+                Command.Program,
                 TransactionCommand {
     /// The most mutations and conditions together in one command; more are refused with `CAP-1404`.
     int MAX_PARTS = 1024;
@@ -31,6 +33,7 @@ public sealed interface Command extends Operation
             case EvaluatedWrite write -> write.mutations();
             case TransactionCommand step -> step.rows().writes();
             case Merge unused -> List.of();
+            case Program unused -> List.of();
         };
     }
 
@@ -45,6 +48,7 @@ public sealed interface Command extends Operation
             case EvaluatedWrite effects ->
                     effects.mutations().forEach(each -> keys.add(each.key()));
             case Merge merge -> merge.rows().forEach(row -> keys.add(row.key()));
+            case Program unused -> {}
             case TransactionCommand step -> {
                 step.rows().keyReads().forEach(read -> keys.add(read.key()));
                 step.writes().forEach(write -> keys.add(write.key()));
@@ -58,6 +62,7 @@ public sealed interface Command extends Operation
         return switch (this) {
             case ConditionalWrite operation -> onlyDeletes(operation.mutations());
             case EvaluatedWrite effects -> onlyDeletes(effects.mutations());
+            case Program program -> program.call().kind() == ProgramCall.DELETE_RANGE;
             // A transaction that is prepared must be able to end.
             case TransactionCommand step -> step.writes().isEmpty() || onlyDeletes(step.writes());
             case Merge merge ->
@@ -89,6 +94,11 @@ public sealed interface Command extends Operation
             mutations = List.copyOf(mutations);
         }
     }
+
+    /// Runs a shard program when it is applied. Its rows are not known before, so it has no [#keys]
+    /// and no [#writes], and a session does not order it with other writes.
+    @Internal
+    record Program(RequestTag tag, ProgramCall call) implements Command {}
 
     /// Versions to merge into their rows, in leaderless tables. Only coordinators create this
     /// command; clients never send it.

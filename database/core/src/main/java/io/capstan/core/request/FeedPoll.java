@@ -36,6 +36,7 @@ public record FeedPoll(
 
     /// How long the replica may hold the operation back on purpose; 0 unless it is a poll.
     public static long waitNanos(Operation operation) {
+        if (operation instanceof Query.Program program) return program.waitMillis() * 1_000_000L;
         return operation instanceof FeedPoll poll ? poll.waitMillis * 1_000_000L : 0;
     }
 

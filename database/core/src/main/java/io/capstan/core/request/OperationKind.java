@@ -26,7 +26,9 @@ public enum OperationKind {
                     operation.conditions().isEmpty() ? WRITE : CAS;
             case Command.EvaluatedWrite unused -> WRITE;
             case Command.Merge unused -> WRITE;
+            case Command.Program unused -> CAS;
             case Query.Get unused -> GET;
+            case Query.Program program -> program.isLongPoll() ? FEED : GET;
             case TransactionQuery unused -> TRANSACTION_READ;
             case CommitRequest unused -> COMMIT;
             case TransactionCommand unused -> COMMIT;

@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 /// A read of a shard's state. Answers are bounded in rows and bytes; a continuation leads to the
 /// rest.
 public sealed interface Query extends Operation
-        permits Query.Get, Query.Scan, Query.Digest, TransactionQuery, FeedPoll {
+        permits Query.Get, Query.Scan, Query.Digest, Query.Program, TransactionQuery, FeedPoll {
     /// The most rows in one answer.
     int MAX_ROWS = 4096;
 
@@ -26,6 +27,16 @@ public sealed interface Query extends Operation
     /// the order of their routing keys, starting after the routing key `after` (empty: at the
     /// beginning).
     record Scan(Bytes from, Bytes until, int limit, Bytes after) implements Query {}
+
+    /// Runs a shard program that does not write, without a log entry. While its output is empty,
+    /// the replica holds the answer back for up to `waitMillis`, and runs it again after every
+    /// change.
+    @Internal
+    record Program(ProgramCall call, int waitMillis) implements Query {
+        public Program(ProgramCall call) {
+            this(call, 0);
+        }
+    }
 
     /// Computes a digest of the rows that `replica` itself holds as of the time `at`: at most
     /// `limit` rows, in the order of their routing keys, after the routing key `after` (empty: from

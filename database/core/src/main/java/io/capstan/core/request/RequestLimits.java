@@ -56,6 +56,8 @@ public final class RequestLimits {
             case Query.Get(List<Bytes> keys) -> get(keys);
             case Query.Scan scan -> scan(scan);
             case FeedPoll poll -> poll.refusal();
+            case Command.Program program -> program.call().refusal(0);
+            case Query.Program program -> program.call().refusal(program.waitMillis());
             case Query.Digest digest -> digest(digest);
             case TransactionQuery.Read read -> read(read);
             case CommitRequest commit -> commit(commit);

@@ -18,6 +18,8 @@ public sealed interface Result
                 Result.ConditionFailed,
                 Result.Rows,
                 Result.RowsDigest,
+                Result.ProgramOutput,
+                Result.OutputLost,
                 Result.AdminCompleted,
                 TransactionResult,
                 FeedPage {
@@ -80,6 +82,14 @@ public sealed interface Result
             return continuation;
         }
     }
+
+    /// What a shard program has returned.
+    @Internal
+    record ProgramOutput(Bytes output) implements Result {}
+
+    /// An earlier attempt has run the shard program, and its output was too long to be kept.
+    @Internal
+    record OutputLost() implements Result {}
 
     /// The shard has completed an administrative operation; `epoch` is its epoch afterwards.
     record AdminCompleted(long epoch) implements Result, Administered {}

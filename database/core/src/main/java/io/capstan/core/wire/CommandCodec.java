@@ -18,6 +18,7 @@ public enum CommandCodec implements Codec<Command> {
     private static final int TAKEN = 4;
 
     private static final int TRANSACTION = 5;
+    private static final int PROGRAM = 6;
 
     @Override
     public void write(Command value, WireWriter out) {
@@ -34,6 +35,10 @@ public enum CommandCodec implements Codec<Command> {
                 out.u8(EFFECTS);
                 RequestTagCodec.INSTANCE.write(effects.tag(), out);
                 ListCodec.write(effects.mutations(), MutationCodec.INSTANCE, out);
+            }
+            case Command.Program program -> {
+                RequestTagCodec.INSTANCE.write(program.tag(), out.u8(PROGRAM));
+                ProgramCallCodec.INSTANCE.write(program.call(), out);
             }
             case Command.Merge merge -> {
                 out.u8(merge.coveredMutations().isEmpty() ? MERGE : TAKEN);
@@ -70,6 +75,9 @@ public enum CommandCodec implements Codec<Command> {
                             ListCodec.read(in, DotCodec.INSTANCE),
                             ListCodec.read(in, VersionedRowCodec.INSTANCE),
                             DotSetCodec.INSTANCE.read(in));
+            case PROGRAM ->
+                    new Command.Program(
+                            RequestTagCodec.INSTANCE.read(in), ProgramCallCodec.INSTANCE.read(in));
             case TRANSACTION -> TransactionCommandCodec.INSTANCE.read(in);
             default -> throw new MalformedDataException("unknown kind of command: " + kind);
         };

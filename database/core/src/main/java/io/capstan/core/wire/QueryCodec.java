@@ -14,6 +14,7 @@ public enum QueryCodec implements Codec<Query> {
     private static final int DIGEST = 3;
     private static final int TRANSACTION = 4;
     private static final int FEED = 5;
+    private static final int PROGRAM = 6;
 
     @Override
     public void write(Query value, WireWriter out) {
@@ -21,6 +22,10 @@ public enum QueryCodec implements Codec<Query> {
             case TransactionQuery query ->
                     TransactionQueryCodec.INSTANCE.write(query, out.u8(TRANSACTION));
             case FeedPoll poll -> FeedCodecs.POLL.write(poll, out.u8(FEED));
+            case Query.Program program -> {
+                ProgramCallCodec.INSTANCE.write(program.call(), out.u8(PROGRAM));
+                out.varint(program.waitMillis());
+            }
             case Query.Get get -> {
                 out.u8(GET);
                 ListCodec.write(get.keys(), BytesCodec.INSTANCE, out);
@@ -52,6 +57,7 @@ public enum QueryCodec implements Codec<Query> {
                             in.bytes(),
                             in.varintAsInt());
             case TRANSACTION -> TransactionQueryCodec.INSTANCE.read(in);
+            case PROGRAM -> new Query.Program(ProgramCallCodec.INSTANCE.read(in), in.varintAsInt());
             case FEED -> FeedCodecs.POLL.read(in);
             default -> throw new MalformedDataException("unknown kind of query: " + kind);
         };

@@ -1,5 +1,6 @@
 package io.capstan.core.wire;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
@@ -21,6 +22,8 @@ public enum ResultCodec implements Codec<Result> {
 
     private static final int WRITTEN_BY_RETRY = 9;
     private static final int FEED_PAGE = 10;
+    private static final int PROGRAM_OUTPUT = 11;
+    private static final int OUTPUT_LOST = 12;
 
     @Override
     public void write(Result value, WireWriter out) {
@@ -30,6 +33,8 @@ public enum ResultCodec implements Codec<Result> {
             case TransactionResult result ->
                     TransactionResultCodec.INSTANCE.write(result, out.u8(TRANSACTION));
             case FeedPage page -> FeedCodecs.PAGE.write(page, out.u8(FEED_PAGE));
+            case Result.ProgramOutput(Bytes output) -> out.u8(PROGRAM_OUTPUT).bytes(output);
+            case Result.OutputLost() -> out.u8(OUTPUT_LOST);
             case Result.Written() -> out.u8(WRITTEN);
             case Result.WrittenByRetry() -> out.u8(WRITTEN_BY_RETRY);
             case Result.NewestTimestamp() -> out.u8(PRECEDED);
@@ -74,6 +79,8 @@ public enum ResultCodec implements Codec<Result> {
             case ADMINISTERED -> new Result.AdminCompleted(in.varint());
             case DIGESTED -> new Result.RowsDigest(in.varint(), in.bytes(), in.bytes());
             case TRANSACTION -> TransactionResultCodec.INSTANCE.read(in);
+            case PROGRAM_OUTPUT -> new Result.ProgramOutput(in.bytes());
+            case OUTPUT_LOST -> new Result.OutputLost();
             case FEED_PAGE -> FeedCodecs.PAGE.read(in);
             default -> throw new MalformedDataException("unknown kind of result: " + kind);
         };

@@ -13,6 +13,7 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
 
     private static final int QUORUM = 1;
     private static final int COMMIT_WAIT = 2;
+    private static final int KEEPS_PREFIXES = 4;
 
     @Override
     public void write(TablePolicy value, WireWriter out) {
@@ -22,7 +23,10 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
         ConsistencyCodec.INSTANCE.write(value.consistency(), out);
         out.bool(value.floor().isPresent());
         value.floor().ifPresent(floor -> ConsistencyCodec.INSTANCE.write(floor, out));
-        out.u8((value.quorum().isPresent() ? QUORUM : 0) | (value.commitWait() ? COMMIT_WAIT : 0));
+        out.u8(
+                (value.quorum().isPresent() ? QUORUM : 0)
+                        | (value.commitWait() ? COMMIT_WAIT : 0)
+                        | (value.keepsPrefixes() ? KEEPS_PREFIXES : 0));
         value.quorum().ifPresent(quorum -> QuorumPolicyCodec.INSTANCE.write(quorum, out));
     }
 
@@ -40,7 +44,8 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
         Optional<Consistency> floor =
                 in.bool() ? Optional.of(ConsistencyCodec.INSTANCE.read(in)) : Optional.empty();
         int flags = in.u8();
-        if (flags > (QUORUM | COMMIT_WAIT))
+        if (flags > (QUORUM | COMMIT_WAIT | KEEPS_PREFIXES)
+                || ((flags & KEEPS_PREFIXES) != 0 && partitioning != Partitioning.RANGE))
             throw new MalformedDataException("unknown flags of a policy: " + flags);
         Optional<QuorumPolicy> quorum =
                 (flags & QUORUM) != 0
@@ -55,6 +60,7 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
                 consistency,
                 floor,
                 quorum,
-                (flags & COMMIT_WAIT) != 0);
+                (flags & COMMIT_WAIT) != 0,
+                (flags & KEEPS_PREFIXES) != 0);
     }
 }

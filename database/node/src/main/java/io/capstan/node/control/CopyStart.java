@@ -131,6 +131,7 @@ record CopyStart(
                         TableCreation.nodeCountRefusal(
                                 policy,
                                 ReplicaPlacement.candidates(catalog, alive, NodeId.NONE).size()))
+                .or(() -> TableCreation.prefixRefusal(catalog, policy))
                 .or(() -> new Placements(catalog).localQuorumRefusal(policy))
                 .or(() ->
                         new Placements(catalog)

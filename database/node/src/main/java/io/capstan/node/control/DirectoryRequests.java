@@ -55,7 +55,9 @@ record DirectoryRequests(Catalog catalog, CurrentTime now) {
     }
 
     private static Optional<Outcome.Refused> refusal(TablePolicy policy, PartitionLayout layout) {
-        if (!policy.has(Trait.SPLITS) || policy.partitioning() != Partitioning.RANGE)
+        if (!policy.has(Trait.SPLITS)
+                || policy.partitioning() != Partitioning.RANGE
+                || policy.keepsPrefixes())
             return refused(
                     ErrorCode.IMPOSSIBLE_POLICY,
                     "only a table with a log whose keys are in order can have a directory");

@@ -69,8 +69,16 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                             ErrorCode.IMPOSSIBLE_POLICY,
                             reason + "; the nearest possible is " + nearest);
             case PolicyCheck.Accepted(TablePolicy policy, List<String> _) ->
-                    nodeCountRefusal(policy, nodes).or(() -> versionRefusal(catalog, policy));
+                    nodeCountRefusal(policy, nodes)
+                            .or(() -> prefixRefusal(catalog, policy))
+                            .or(() -> versionRefusal(catalog, policy));
         };
+    }
+
+    static Optional<Outcome.Refused> prefixRefusal(Catalog catalog, TablePolicy policy) {
+        return policy.keepsPrefixes()
+                ? catalog.versionRefusal(Feature.PREFIX_PARTITIONS, "partitioning=prefix")
+                : Optional.empty();
     }
 
     private static Optional<Outcome.Refused> versionRefusal(Catalog catalog, TablePolicy policy) {

@@ -5,7 +5,6 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
@@ -171,8 +170,7 @@ public final class ClientRequests {
 
     /// A poll waits long, and must not bring changes to a user who has lost its grant meanwhile.
     Outcome permitted(Request request, Outcome outcome) {
-        if (!(request.operation() instanceof FeedPoll) || !request.origin().isClient())
-            return outcome;
+        if (!request.operation().isLongPoll() || !request.origin().isClient()) return outcome;
         return outcome instanceof Outcome.Done
                 ? access.refusal(request, catalog).map(Outcome.class::cast).orElse(outcome)
                 : outcome;

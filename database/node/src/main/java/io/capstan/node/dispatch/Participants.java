@@ -10,6 +10,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.Readers;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -36,12 +37,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Connects the transaction [Participant] of each replica to the node, and gives ticks to those
 /// that have locks, waiters, unfinished commits or [DelayedAnswers].
 public final class Participants implements HostPart {
     private static final long TICK_NANOS = 10_000_000;
-    private static final long EMPTY_ENTRY_TIMEOUT_MILLIS = 1_000;
+    private static final long OWN_COMMAND_TIMEOUT_MILLIS = 1_000;
 
     private final RequestDispatcher requests;
     private final NodeActors actors;
@@ -50,6 +52,7 @@ public final class Participants implements HostPart {
     private final ReaderJobs reads;
     private final Set<ReplicaSlot<?>> ticking = new LinkedHashSet<>();
     private final ClientId client;
+    private final Deadlines deadlines;
     private long lastRequestNumber;
     private long nextTickNanos = Long.MAX_VALUE;
 
@@ -66,11 +69,13 @@ public final class Participants implements HostPart {
         this.actors = actors;
         this.replicas = replicas;
         this.catalog = catalog;
+        deadlines = new Deadlines(replicas, reads, this::propose);
     }
 
     void attachTo(ReplicaSlot<?> slot) {
         SlotContext context = new SlotContext(slot);
         slot.attach(new Participant(context), context);
+        deadlines.opened(slot);
     }
 
     /// The replica has been opened, or has installed a snapshot: finds out which versions it has.
@@ -97,11 +102,12 @@ public final class Participants implements HostPart {
 
     @Override
     public long nextTimerNanos() {
-        return nextTickNanos;
+        return Math.min(nextTickNanos, deadlines.nextTimerNanos());
     }
 
     @Override
     public void run(CurrentTime now) {
+        deadlines.run(now);
         long nowNanos = now.monotonicNanos();
         if (nowNanos < nextTickNanos) return;
         for (ReplicaSlot<?> slot : List.copyOf(ticking))
@@ -113,6 +119,28 @@ public final class Participants implements HostPart {
         boolean drains = slot.tickDrain();
         boolean hasTransactions = slot.participant().tick() || drains;
         return slot.delayedAnswers().tick(requests.ofReplicas()) || hasTransactions;
+    }
+
+    /// Sends a command of the node itself to the slot's shard. Nobody waits for its answer.
+    private void propose(ReplicaSlot<?> slot, Function<RequestTag, Command> command) {
+        CurrentTime now = requests.now();
+        RequestTag tag =
+                new RequestTag(
+                        new RequestId(client, ++lastRequestNumber),
+                        0,
+                        now.hybrid().plusMillis(OWN_COMMAND_TIMEOUT_MILLIS));
+        Request request =
+                new Request(
+                        tag,
+                        requests.self(),
+                        slot.store.descriptor().table(),
+                        slot.shard(),
+                        0,
+                        Consistency.LINEARIZABLE,
+                        SessionToken.NONE,
+                        TraceContext.NONE,
+                        command.apply(tag));
+        requests.router().requested(now, request, 0);
     }
 
     private final class SlotContext implements ParticipantContext, DelayedAnswers.Context {
@@ -130,6 +158,11 @@ public final class Participants implements HostPart {
         @Override
         public ShardStore store() {
             return slot.store;
+        }
+
+        @Override
+        public ShardPrograms programs() {
+            return slot.programs;
         }
 
         @Override
@@ -172,25 +205,12 @@ public final class Participants implements HostPart {
         /// Completing no transaction leaves no record, and a full disk accepts it.
         @Override
         public void appendEmptyEntry() {
-            RequestTag tag =
-                    new RequestTag(
-                            new RequestId(client, ++lastRequestNumber),
-                            0,
-                            now().hybrid().plusMillis(EMPTY_ENTRY_TIMEOUT_MILLIS));
-            Request request =
-                    new Request(
-                            tag,
-                            requests.self(),
-                            slot.store.descriptor().table(),
-                            slot.shard(),
-                            0,
-                            Consistency.LINEARIZABLE,
-                            SessionToken.NONE,
-                            TraceContext.NONE,
+            propose(
+                    slot,
+                    tag ->
                             slot.policy().has(Trait.IN_MEMORY)
                                     ? new Command.EvaluatedWrite(tag, List.of())
                                     : new TransactionCommand.Complete(tag, List.of()));
-            requests.router().requested(now(), request, 0);
         }
 
         @Override

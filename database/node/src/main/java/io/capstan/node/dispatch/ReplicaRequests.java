@@ -9,6 +9,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.wire.Envelope;
@@ -22,6 +23,7 @@ import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.WaitingRequests;
 import io.capstan.node.router.CopyGate;
+import io.capstan.node.router.ProgramValidator;
 import io.capstan.node.router.TransactionValidator;
 import io.capstan.node.statistics.StatisticsCollector;
 import java.util.Optional;
@@ -114,6 +116,13 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
+        ProgramCall call = ProgramCall.of(request.operation());
+        if (call != null) {
+            Optional<Outcome.Refused> unfit =
+                    ProgramValidator.refusal(
+                            call, slot.store.descriptor(), slot.policy(), slot.programs);
+            if (unfit.isPresent()) return unfit.get();
+        }
         if (!catalog.copies().isEmpty()) {
             Optional<Outcome.Refused> ofCopy =
                     new CopyGate(catalog).refusalAtReplica(slot.store, request);

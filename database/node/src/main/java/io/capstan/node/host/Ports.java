@@ -6,7 +6,25 @@ import io.capstan.core.port.Entropy;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.Network;
 import io.capstan.core.port.Readers;
+import io.capstan.core.program.ShardPrograms;
 
 /// Everything that differs between a real node and a simulated one.
 public record Ports(
-        Network network, Disk disk, KvStore store, Readers readers, Clock clock, Entropy entropy) {}
+        Network network,
+        Disk disk,
+        KvStore store,
+        Readers readers,
+        Clock clock,
+        Entropy entropy,
+        ShardPrograms programs) {
+    /// For a node without gateways.
+    public Ports(
+            Network network,
+            Disk disk,
+            KvStore store,
+            Readers readers,
+            Clock clock,
+            Entropy entropy) {
+        this(network, disk, store, readers, clock, entropy, ShardPrograms.BUILT_IN);
+    }
+}

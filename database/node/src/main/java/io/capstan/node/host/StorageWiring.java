@@ -92,7 +92,8 @@ final class StorageWiring {
                                 base.runQueue,
                                 versions,
                                 new CachedLocalities(catalog),
-                                keys.keyring()),
+                                keys.keyring(),
+                                ports.programs()),
                         snapshots,
                         base.outdated,
                         base.observer);

@@ -8,6 +8,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.log.Entry;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvBatch;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -51,6 +52,7 @@ final class FolderDraft {
     final DraftStore store;
 
     private final Disk disk;
+    private final ShardPrograms programs;
     private final Catalog catalog = new Catalog();
     private final SortedMap<ShardId, ShardCopy> copies = new TreeMap<>();
     private final SortedMap<ShardId, List<ShardCopy.BoundsEntry>> splitOff = new TreeMap<>();
@@ -59,6 +61,7 @@ final class FolderDraft {
     FolderDraft(StoppedFolder folder, Identity identity) {
         this.identity = identity;
         disk = folder.disk();
+        programs = folder.programs();
         log = NodeLog.recover(disk, withoutReserve(LogOptions.DEFAULT)).log();
         store = new DraftStore(folder.store());
         new CatalogFile(disk).load(catalog);
@@ -223,7 +226,7 @@ final class FolderDraft {
     /// Applies the command as the next entry.
     void apply(ShardStore state, long term, HybridTime stamp, Command command) {
         if (state.mustWriteBefore(command)) write(state);
-        state.apply(state.appliedIndex() + 1, term, stamp, command);
+        state.apply(state.appliedIndex() + 1, term, stamp, command, programs);
     }
 
     private void change(

@@ -2,6 +2,7 @@ package io.capstan.node.recovery;
 
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.program.ShardPrograms;
 
 /// The data folder of a node that does not run. No host waits for its devices, so the two methods
 /// that make them durable return only when that is done.
@@ -12,6 +13,11 @@ public interface StoppedFolder {
     Disk disk();
 
     KvStore store();
+
+    /// What the entries of its log may call.
+    default ShardPrograms programs() {
+        return ShardPrograms.BUILT_IN;
+    }
 
     void sync(String file);
 

@@ -131,8 +131,9 @@ public final class DelayedAnswers {
     /// entry.
     private HybridTime revealedStamp(Request request, Outcome.Done done) {
         if (request.operation().isTransactional()) return HybridTime.ZERO;
-        if (request.operation() instanceof Command || request.operation() instanceof FeedPoll)
-            return done.stamp();
+        if (request.operation() instanceof Command
+                || request.operation() instanceof FeedPoll
+                || request.operation() instanceof Query.Program) return done.stamp();
         if (!(request.level() instanceof Consistency.Linearizable)
                 || !(done.result() instanceof Result.Rows found)) return HybridTime.ZERO;
         boolean foundAll =

@@ -17,6 +17,7 @@ import io.capstan.core.log.RecoveredState;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.Network.Priority;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.protocol.ReplicationProtocol;
@@ -48,6 +49,7 @@ public final class ReplicaFactory {
     private final ClusterVersion version;
     private final Supplier<Localities> localities;
     private final Keyring keys;
+    private final ShardPrograms programs;
 
     public ReplicaFactory(
             NodeId self,
@@ -59,7 +61,9 @@ public final class ReplicaFactory {
             RunQueue ready,
             ClusterVersion version,
             Supplier<Localities> localities,
-            Keyring keys) {
+            Keyring keys,
+            ShardPrograms programs) {
+        this.programs = programs;
         this.keys = keys;
         this.self = self;
         this.log = log;
@@ -157,7 +161,11 @@ public final class ReplicaFactory {
         slot.offer(new ActorInput.TimerFired<>(Timer.START));
         ReplicaSlot<M> opened =
                 new ReplicaSlot<>(
-                        slot, store, policy, other -> log.mayHaveLostRecords(other, replica));
+                        slot,
+                        store,
+                        policy,
+                        programs,
+                        other -> log.mayHaveLostRecords(other, replica));
         change.ifPresent(opened::policyChanged);
         return opened;
     }

@@ -15,6 +15,7 @@ import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.KvBatch;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.EpochPositions;
 import io.capstan.core.request.ErrorCode;
@@ -77,6 +78,7 @@ public final class ReplicaSlot<M extends Message> {
 
     public final ActorSlot<M> actor;
     public final WaitingRequests waiting = new WaitingRequests();
+    public final ShardPrograms programs;
 
     /// Whether the node's log may have lost records of this replica's id in another shard.
     final Predicate<ShardId> mayHaveLostRecordsOf;
@@ -124,7 +126,9 @@ public final class ReplicaSlot<M extends Message> {
             ActorSlot<M> actor,
             ShardStore store,
             TablePolicy policy,
+            ShardPrograms programs,
             Predicate<ShardId> mayHaveLostRecordsOf) {
+        this.programs = programs;
         this.mayHaveLostRecordsOf = mayHaveLostRecordsOf;
         this.policy = policy;
         this.actor = actor;
@@ -311,7 +315,7 @@ public final class ReplicaSlot<M extends Message> {
     private @Nullable Outcome apply(Step step, ApplyListener listener) {
         switch (step) {
             case Step.Apply a -> {
-                return store.apply(a.index(), a.term(), a.stamp(), a.command());
+                return store.apply(a.index(), a.term(), a.stamp(), a.command(), programs);
             }
             case Step.ChangeShard change -> applyShardChange(change, listener);
             case Step.Skip s -> store.skip(s.index(), s.term(), s.stamp());

@@ -9,6 +9,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
@@ -76,6 +77,7 @@ public record CopyGate(Catalog catalog) {
 
     private static boolean isWeakRead(Request request) {
         return (request.operation() instanceof Query.Get
+                        || request.operation() instanceof Query.Program
                         || request.operation() instanceof Query.Scan)
                 && !(request.level() instanceof Consistency.Linearizable);
     }
@@ -83,6 +85,7 @@ public record CopyGate(Catalog catalog) {
     /// Whether a fence stops the operation.
     public static boolean usesRows(Operation operation) {
         return operation instanceof Query.Get
+                || ProgramCall.of(operation) != null
                 || operation instanceof Query.Scan
                 || operation instanceof TransactionCommand.Stage
                 || (operation instanceof TransactionQuery.Read read

@@ -17,6 +17,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestLimits;
@@ -52,6 +53,10 @@ public final class RequestValidator {
         if (request.operation() instanceof Command command && hasExpiringPut(command)) {
             Optional<Outcome.Refused> tooEarly =
                     catalog.versionRefusal(Feature.ROW_EXPIRY, "a row's own expiry");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
+        if (ProgramCall.of(request.operation()) != null) {
+            Optional<Outcome.Refused> tooEarly = ProgramValidator.versionRefusal(catalog);
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof FeedPoll poll)

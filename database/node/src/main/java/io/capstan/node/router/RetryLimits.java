@@ -4,7 +4,6 @@ import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.overload.CircuitBreaker;
 import io.capstan.overload.RetryBudget;
@@ -110,7 +109,7 @@ final class RetryLimits {
     /// The silence of such a request says nothing about the peer.
     private static boolean takesLong(RoutedRequest each) {
         return each.request.operation() instanceof AdminOperation
-                || each.request.operation() instanceof FeedPoll;
+                || each.request.operation().isLongPoll();
     }
 
     private boolean isAlive(NodeId node) {

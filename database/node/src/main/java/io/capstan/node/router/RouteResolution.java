@@ -51,6 +51,10 @@ sealed interface RouteResolution {
         return switch (request.operation()) {
             case Query.Scan scan -> resolveScan(scan, request, shards, catalog);
             case FeedPoll poll -> resolveRoutingKey(poll.range().from(), request, catalog);
+            case Query.Program program ->
+                    resolveRoutingKey(program.call().keys().from(), request, catalog);
+            case Command.Program program ->
+                    resolveRoutingKey(program.call().keys().from(), request, catalog);
             case Query.Get get -> resolveKeys(get.keys(), request, shards, catalog);
             case Command command -> resolveKeys(command.keys(), request, shards, catalog);
             case Query.Digest ignored ->

@@ -6,6 +6,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
@@ -80,7 +81,7 @@ final class RoutedRequest {
         if (operation instanceof Command command)
             for (Mutation each : command.writes())
                 if (each instanceof Mutation.Put put) bytes += put.value().length();
-        return bytes;
+        return bytes + ProgramCall.bytesOf(operation);
     }
 
     boolean changesState() {

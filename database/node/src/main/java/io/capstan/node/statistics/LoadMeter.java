@@ -3,6 +3,7 @@ package io.capstan.node.statistics;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
@@ -34,7 +35,10 @@ final class LoadMeter {
 
     void count(Operation operation, ShardDescriptor shard, long nowNanos) {
         if (!namesRows(operation)) return;
-        rates.count(operation instanceof Command command && !command.writes().isEmpty(), nowNanos);
+        rates.count(
+                operation instanceof Command.Program
+                        || (operation instanceof Command command && !command.writes().isEmpty()),
+                nowNanos);
         if (--untilNextSample > 0) return;
         untilNextSample = 1 + below(1 + 2 * (long) (rates.perSecond() / SAMPLES_PER_SECOND));
         sample(operation, shard);
@@ -52,6 +56,7 @@ final class LoadMeter {
 
     private static boolean namesRows(Operation operation) {
         return operation instanceof Query.Get
+                || ProgramCall.of(operation) != null
                 || operation instanceof Query.Scan
                 || operation instanceof TransactionQuery.Read
                 || operation instanceof Command.ConditionalWrite
@@ -62,7 +67,9 @@ final class LoadMeter {
     }
 
     private void sample(Operation operation, ShardDescriptor shard) {
-        if (operation instanceof Command command) sampleRow(command.keys(), shard);
+        ProgramCall call = ProgramCall.of(operation);
+        if (call != null) sampleRow(List.of(call.keys().from()), shard);
+        else if (operation instanceof Command command) sampleRow(command.keys(), shard);
         else if (operation instanceof Query.Get get) sampleRow(get.keys(), shard);
         else if (operation instanceof Query.Scan scan) sampleScan(scan.from(), scan.after(), shard);
         else if (operation instanceof TransactionQuery.Read read) {

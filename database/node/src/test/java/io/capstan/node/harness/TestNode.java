@@ -13,6 +13,8 @@ import io.capstan.core.locality.Locality;
 import io.capstan.core.port.Clock;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.Network;
+import io.capstan.core.port.Readers;
+import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -111,8 +113,21 @@ public final class TestNode implements HostObserver {
 
     void start(HostOptions options, Optional<InitialCluster> founding, ProgramVersions program) {
         Ports ports =
-                new Ports(network(), disk, store, (_, _) -> {}, clock(), cluster.random::nextLong);
+                new Ports(
+                        network(),
+                        disk,
+                        store,
+                        this::read,
+                        clock(),
+                        cluster.random::nextLong,
+                        TestPrograms.ALL);
         host = new Host(options, founding, ports, this, program, startOptions);
+    }
+
+    private void read(long ticket, Readers.Job job) {
+        cluster.laterIfUp(
+                this,
+                () -> host().readFinished(ticket, job.run(RowProgramRunner.NONE, 1_000, () -> 0)));
     }
 
     private Network network() {

@@ -8,6 +8,7 @@ import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
@@ -61,6 +62,7 @@ final class RequestClasses {
     static boolean isMeasured(Operation operation) {
         if (operation instanceof TransactionQuery.Read read) return read.lock().isEmpty();
         return operation instanceof Query.Get
+                || (operation instanceof Query.Program && !operation.isLongPoll())
                 || operation instanceof Query.Scan
                 || operation instanceof CommitRequest
                 || (operation instanceof Command && !operation.isTransactional());
@@ -85,7 +87,7 @@ final class RequestClasses {
     }
 
     static long writtenBytes(Operation operation) {
-        long bytes = 0;
+        long bytes = ProgramCall.bytesOf(operation);
         if (operation instanceof CommitRequest commit) bytes += commit.bytes();
         if (operation instanceof Command command)
             for (Mutation write : command.writes()) bytes += ReadWriteSet.bytes(write);

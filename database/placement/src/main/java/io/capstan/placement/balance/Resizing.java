@@ -169,7 +169,7 @@ final class Resizing {
                 && left.view.ownPlacement().isEmpty()
                 && right.view.ownPlacement().isEmpty()
                 && left.view.holders().stream().allMatch(left.rule::allows)
-                && !(policy.partitioning() == Partitioning.HASH
+                && !((policy.partitioning() == Partitioning.HASH || policy.keepsPrefixes())
                         && ShardRanges.isFirstBoundary(boundary, policy.shards()));
     }
 

@@ -72,7 +72,7 @@ final class TimestampReads {
         if (!(target instanceof RowsToRead.Keys(List<Bytes> keys))) return index;
         for (int comparisons = 0; index > state.commit; index--) {
             Command command = state.log.proposedAt(index);
-            if (command == null) return index;
+            if (command == null || command instanceof Command.Program) return index;
             comparisons += 1 + command.writes().size() * keys.size();
             if (comparisons > MAX_COMPARISONS) return index;
             for (Mutation write : command.writes()) if (keys.contains(write.key())) return index;

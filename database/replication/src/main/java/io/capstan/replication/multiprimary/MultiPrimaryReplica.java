@@ -235,6 +235,8 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
         switch (request.operation()) {
             case Command.ConditionalWrite operation -> writes.write(request, operation);
             case Command.EvaluatedWrite _,
+                    Command.Program _,
+                    Query.Program _,
                     Command.Merge _,
                     TransactionCommand _,
                     TransactionQuery _,

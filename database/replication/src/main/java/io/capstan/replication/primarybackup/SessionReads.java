@@ -35,6 +35,7 @@ final class SessionReads {
 
     static boolean concerns(Request request) {
         return (request.operation() instanceof Query.Get
+                        || request.operation() instanceof Query.Program
                         || request.operation() instanceof Query.Scan)
                 && switch (request.level()) {
                     case Consistency.Causal _,

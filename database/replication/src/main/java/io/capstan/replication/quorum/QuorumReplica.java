@@ -315,6 +315,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                 mutationsAdded();
             }
             case Command.EvaluatedWrite _,
+                    Command.Program _,
+                    Query.Program _,
                     Command.Merge _,
                     TransactionCommand _,
                     TransactionQuery _,

@@ -28,6 +28,7 @@ final class KeyRangeCheck {
                     first(shard, operation.conditions(), Condition::key)
                             .or(() -> first(shard, operation.mutations(), Mutation::key));
             case Command.EvaluatedWrite effects -> first(shard, effects.mutations(), Mutation::key);
+            case Command.Program program -> outside(shard, program.call().keys().from());
             case Command.Merge merge -> first(shard, merge.rows(), VersionedRow::key);
             case TransactionCommand step ->
                     first(shard, step.rows().keyReads(), KeyRead::key)
@@ -107,7 +108,7 @@ final class KeyRangeCheck {
         return Optional.empty();
     }
 
-    private static Optional<Outcome> outside(ShardDescriptor shard, Bytes key) {
+    static Optional<Outcome> outside(ShardDescriptor shard, Bytes key) {
         boolean holdsAllKeys = shard.range().from().isEmpty() && shard.range().until().isEmpty();
         if (holdsAllKeys || shard.range().contains(shard.partitioning().routingKey(key)))
             return Optional.empty();

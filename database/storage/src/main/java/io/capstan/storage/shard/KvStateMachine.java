@@ -55,7 +55,7 @@ public final class KvStateMachine implements StateMachine {
                 yield write(operation.mutations(), out);
             }
             case Command.EvaluatedWrite effects -> write(effects.mutations(), out);
-            case Command.Merge _, TransactionCommand _ ->
+            case Command.Merge _, Command.Program _, TransactionCommand _ ->
                     throw Invariant.violation("%s is not a plain write", command.tag().id());
         };
     }
@@ -75,7 +75,7 @@ public final class KvStateMachine implements StateMachine {
             case Query.Get get -> get(get, state);
             case Query.Scan scan -> scan(scan, state);
             case Query.Digest digest -> new RowDigest(partitioning, digest).of(state);
-            case TransactionQuery _, FeedPoll _ ->
+            case Query.Program _, TransactionQuery _, FeedPoll _ ->
                     throw Invariant.violation("%s is not a plain read", query);
         };
     }

@@ -23,6 +23,7 @@ import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The rows of one state of a shard, within fixed bounds. Their form depends on the protocol. In
 /// tables with a log every row has one version for each change ([UnflushedVersions]). In leaderless
@@ -190,6 +191,34 @@ public final class ShardRows {
                 ? PartReader.cached(snapshot, changes.scanned(), span, partitioning, part, asOf)
                 : new PartReader(
                         snapshot, versionsIn(snapshot), null, span, partitioning, part, asOf);
+    }
+
+    /// The newest rows of a range table, for a program that runs on the host's loop at this time.
+    NewestRows programRows(HybridTime time) {
+        KvStore.View view = latest();
+        return new NewestRows(
+                changes.viewOver(view, HybridTime.MAX),
+                new SnapshotRows(view, span, time),
+                changes::newestRows);
+    }
+
+    /// The same for a reader thread, under the conditions of [#at].
+    SnapshotRows programRows(KvStore.Snapshot snapshot, HybridTime time) {
+        return new SnapshotRows(versionsIn(snapshot), span, time);
+    }
+
+    KvStore.Snapshot snapshot() {
+        return store.snapshot();
+    }
+
+    /// Tells this index of all deadlines that are written from now on; null for none.
+    public void reportDeadlinesTo(@Nullable DeadlineIndex index) {
+        changes.deadlines = index;
+    }
+
+    /// False once rows have changed of which the index has not heard.
+    public boolean reportsDeadlinesTo(DeadlineIndex index) {
+        return index.equals(changes.deadlines);
     }
 
     /// The changes of the rows, for feeds. Everything applied must be in the store when they read.

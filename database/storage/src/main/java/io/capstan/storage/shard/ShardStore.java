@@ -9,6 +9,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.protocol.RowView;
 import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.protocol.StateMachine;
@@ -50,6 +51,7 @@ public final class ShardStore {
     private final RowCache cache;
     private final DedupRecords dedup = new DedupRecords();
     private final SplitsAndMerges splitsAndMerges;
+    private final ProgramStateMachine programs = new ProgramStateMachine(this, dedup);
     private StateMachine machine;
     private ShardRows rows;
     private TransactionStateMachine transactions;
@@ -220,6 +222,12 @@ public final class ShardStore {
     /// Applies a command, or determines why it must not be applied. The outcome answers the
     /// request.
     public Outcome apply(long index, long term, HybridTime stamp, Command command) {
+        return apply(index, term, stamp, command, ShardPrograms.BUILT_IN);
+    }
+
+    /// The same for a node that knows these programs.
+    public Outcome apply(
+            long index, long term, HybridTime stamp, Command command, ShardPrograms known) {
         RunningDigest history = next(index);
         Invariant.check(!mustWriteBefore(command), "%s applies an entry beside staged rows", shard);
         if (command instanceof Command.Merge merge) return merge(index, term, stamp, merge);
@@ -228,7 +236,10 @@ public final class ShardStore {
                 answerWithoutApplying(index, stamp, command)
                         .or(this::refusalOfAll)
                         .or(() -> KeyRangeCheck.refusal(descriptor, command))
-                        .orElseGet(() -> execute(index, stamp, command, history));
+                        .orElseGet(() ->
+                                command instanceof Command.Program program
+                                        ? programs.apply(index, stamp, program, known, history)
+                                        : execute(index, stamp, command, history));
         advance(index, term, stamp, history.add(digestOf(outcome)));
         return outcome;
     }
@@ -246,7 +257,11 @@ public final class ShardStore {
                 .map(known ->
                         known instanceof Outcome.Done
                                 ? KeyRangeCheck.refusal(descriptor, command)
-                                        .orElseGet(() -> withPresentRow(known, index, stamp))
+                                        .orElseGet(() ->
+                                                withPresentRow(
+                                                        programs.withOutput(command, known),
+                                                        index,
+                                                        stamp))
                                 : known);
     }
 
@@ -266,7 +281,7 @@ public final class ShardStore {
         return done(Result.WRITTEN, index, stamp);
     }
 
-    private Outcome done(Result result, long index, HybridTime stamp) {
+    Outcome done(Result result, long index, HybridTime stamp) {
         return new Outcome.Done(result, shard, ReadPosition.atIndex(index, stamp), stamp);
     }
 
@@ -383,6 +398,10 @@ public final class ShardStore {
     /// The rows themselves, for synchronisation between replicas and for garbage collection.
     public ShardRows rows() {
         return rows;
+    }
+
+    public ProgramStateMachine programs() {
+        return programs;
     }
 
     public TransactionStateMachine transactions() {

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.program.Deadline;
 import io.capstan.core.protocol.RowWrites;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Row;
@@ -12,9 +13,10 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.SeenRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Holds the versions that applied commands have written but the store does not contain yet, and
 /// the newest row of each key among them.
@@ -35,6 +37,9 @@ final class UnflushedVersions {
     private DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
 
+    /// Null unless a leader keeps one.
+    @Nullable DeadlineIndex deadlines;
+
     /// `span`: the shard's versions in the store. `cache`: the cache of stored rows.
     UnflushedVersions(VersionSpan span, Partitioning partitioning, RowCache cache) {
         this.span = span;
@@ -49,6 +54,7 @@ final class UnflushedVersions {
         Invariant.check(isEmpty(), "stored rows change below unflushed ones");
         cache = sharedCache.newPartition();
         scanned.clear();
+        deadlines = null;
         deletedRanges = new DeletedRanges();
     }
 
@@ -60,7 +66,7 @@ final class UnflushedVersions {
         return versions.isEmpty();
     }
 
-    private SortedMap<Bytes, Optional<Row>> newestRows() {
+    NavigableMap<Bytes, Optional<Row>> newestRows() {
         while (versionsInNewest < versions.size()) {
             Version next = versions.get(versionsInNewest++);
             newest.put(next.routingKey(), next.row());
@@ -141,6 +147,8 @@ final class UnflushedVersions {
                 if (row.isPresent()) deletedRanges.rowWritten(routingKey);
                 else deletedRanges.rowDeleted(routingKey, SeenRows.NONE, HybridTime.ZERO);
                 history.add(routingKey).add(stored);
+                if (deadlines != null && Deadline.isKey(key))
+                    deadlines.written(key, row.map(Row::value).orElse(null));
             }
         };
     }

@@ -26,7 +26,7 @@ final class VersionedRowPages {
         return switch (query) {
             case Query.Get get -> get(get);
             case Query.Scan scan -> new ScanPage(scan).read();
-            case TransactionQuery _, FeedPoll _ ->
+            case Query.Program _, TransactionQuery _, FeedPoll _ ->
                     throw Invariant.violation("%s in a leaderless table", query);
             case Query.Digest digest ->
                     new ScanPage(

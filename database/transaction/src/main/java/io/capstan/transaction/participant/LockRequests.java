@@ -10,6 +10,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockMode;
@@ -107,11 +108,11 @@ final class LockRequests {
 
     void plainWrite(Request request, Command command) {
         TransactionId id = new TransactionId(context.now().hybrid().millis(), ++plainWrites);
-        if (lockedKey(id, command).isEmpty()) {
+        List<Bytes> keys = keysToLock(id, command);
+        if (keys.isEmpty()) {
             context.submit(request);
             return;
         }
-        List<Bytes> keys = command.writes().stream().map(Mutation::key).sorted().toList();
         start(
                 Attempt.first(id),
                 new OpenRequest(
@@ -119,6 +120,20 @@ final class LockRequests {
                         wanted(keys, Access.WRITE),
                         WaitPolicy.WAIT,
                         inMillis(MAX_WAIT_MILLIS)));
+    }
+
+    /// None if nothing is in the way. A program may write any of its keys, so it waits for all
+    /// locks among them, and for a lock on the whole shard.
+    private List<Bytes> keysToLock(TransactionId id, Command command) {
+        if (!(command instanceof Command.Program program))
+            return lockedKey(id, command).isEmpty()
+                    ? List.of()
+                    : command.writes().stream().map(Mutation::key).sorted().toList();
+        KeyRange keys = program.call().keys();
+        List<Bytes> locked = table.lockedKeysIn(keys);
+        return locked.isEmpty() && !table.isAvailable(id, LockTable.WHOLE_SHARD, Access.WRITE_SOME)
+                ? List.of(keys.from().concat(Bytes.wrap(new byte[1])))
+                : locked;
     }
 
     /// A commit does not wait for locks, since it may be prepared elsewhere. Its client takes the

@@ -2,6 +2,7 @@ package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayDeque;
@@ -85,6 +86,14 @@ final class LockTable {
 
     int size() {
         return locks.size();
+    }
+
+    /// In ascending order.
+    List<Bytes> lockedKeysIn(KeyRange keys) {
+        return locks.keySet().stream()
+                .filter(key -> !key.isEmpty() && keys.contains(key))
+                .sorted()
+                .toList();
     }
 
     /// Whether the transaction has this access, or would get it without waiting.

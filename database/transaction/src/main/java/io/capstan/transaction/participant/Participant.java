@@ -42,6 +42,7 @@ public final class Participant {
     private final ParticipantContext context;
     private final PreparedWaiters waiters;
     private final PlainReads plainReads;
+    private final ProgramQueries programQueries;
     private final SnapshotReads snapshotReads;
     private final StagingHeartbeats heartbeats;
     private final StagedLocks stagedLocks;
@@ -53,7 +54,8 @@ public final class Participant {
         heartbeats = new StagingHeartbeats(context);
         stagedLocks = new StagedLocks(context, heartbeats);
         waiters = new PreparedWaiters(context, heartbeats);
-        plainReads = new PlainReads(context, waiters);
+        programQueries = new ProgramQueries(context);
+        plainReads = new PlainReads(context, waiters, programQueries);
         snapshotReads = new SnapshotReads(context, waiters);
         locks = new LockRequests(context);
     }
@@ -170,7 +172,7 @@ public final class Participant {
     /// that.
     public boolean takesQuery(Request request, Query query, ReplicaEvidence evidence) {
         if (query instanceof TransactionQuery own) answer(request, own);
-        else if (state().prepared().isEmpty()) return false;
+        else if (state().prepared().isEmpty() && !(query instanceof Query.Program)) return false;
         else plainReads.read(request, query, evidence);
         return true;
     }
@@ -290,6 +292,7 @@ public final class Participant {
     /// The applied state has been written to the store, or replaced.
     public void stateChanged() {
         waiters.retryUnblocked();
+        programQueries.repeatDue();
     }
 
     /// Time has passed. Returns whether further ticks are needed.
@@ -298,6 +301,7 @@ public final class Participant {
         heartbeats.tick();
         stagedLocks.tick();
         waiters.tick(isLeader);
+        programQueries.repeatDue();
         return needsTicks();
     }
 
@@ -305,6 +309,7 @@ public final class Participant {
         return !locks.isEmpty()
                 || !waiters.isEmpty()
                 || !stagedLocks.isEmpty()
+                || !programQueries.isEmpty()
                 || (isLeader
                         && (!state().prepared().isEmpty() || state().outcomes().hasUnfinished()));
     }

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Readers;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -20,6 +21,10 @@ public interface ParticipantContext {
     CurrentTime now();
 
     ShardStore store();
+
+    default ShardPrograms programs() {
+        return ShardPrograms.BUILT_IN;
+    }
 
     /// The earliest time whose versions the replica certainly still has.
     HybridTime oldestReadableTime();

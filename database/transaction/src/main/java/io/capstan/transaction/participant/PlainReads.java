@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
@@ -20,23 +21,32 @@ import java.util.Optional;
 final class PlainReads {
     private final ParticipantContext context;
     private final PreparedWaiters waiters;
+    private final ProgramQueries programs;
 
-    PlainReads(ParticipantContext context, PreparedWaiters waiters) {
+    PlainReads(ParticipantContext context, PreparedWaiters waiters, ProgramQueries programs) {
+        this.programs = programs;
         this.context = context;
         this.waiters = waiters;
     }
 
     void read(Request request, Query query, ReplicaEvidence evidence) {
-        read(request, query, evidence, timeToCover(request, query));
+        long untilNanos = context.now().monotonicNanos() + FeedPoll.waitNanos(query);
+        read(request, query, evidence, timeToCover(request, query), untilNanos);
     }
 
-    private void read(Request request, Query query, ReplicaEvidence evidence, HybridTime time) {
+    private void read(
+            Request request,
+            Query query,
+            ReplicaEvidence evidence,
+            HybridTime time,
+            long untilNanos) {
         Optional<Attempt> blocker = writer(query, time);
         if (blocker.isPresent()) {
-            waiters.add(blocker.get(), request, () -> read(request, query, evidence, time));
+            waiters.add(
+                    blocker.get(), request, () -> read(request, query, evidence, time, untilNanos));
             return;
         }
-        Outcome outcome = context.read(query);
+
         boolean mayLackCommit =
                 !(request.level() instanceof Consistency.Linearizable)
                         && writer(query, HybridTime.MAX).isPresent();
@@ -45,6 +55,16 @@ final class PlainReads {
                         ? new ReplicaEvidence(
                                 evidence.answered(), evidence.silent(), Optional.empty())
                         : evidence;
+        if (query instanceof Query.Program program) {
+            programs.run(
+                    request,
+                    program.call(),
+                    truthful,
+                    untilNanos,
+                    () -> read(request, query, evidence, timeToCover(request, query), untilNanos));
+            return;
+        }
+        Outcome outcome = context.read(query);
         context.answer(
                 request,
                 outcome instanceof Outcome.Done done ? done.withEvidence(truthful) : outcome);
@@ -73,6 +93,8 @@ final class PlainReads {
         return switch (query) {
             case Query.Get get -> prepared.writerOf(get.keys(), time);
             case Query.Scan scan -> prepared.writerIn(scan.from(), scan.until(), time);
+            case Query.Program(ProgramCall call, int _) ->
+                    prepared.writerIn(call.keys().from(), call.keys().until(), time);
             case Query.Digest _, TransactionQuery _, FeedPoll _ ->
                     prepared.writerIn(Bytes.EMPTY, Bytes.EMPTY, time);
         };

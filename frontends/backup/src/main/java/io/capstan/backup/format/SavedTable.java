@@ -31,7 +31,9 @@ public record SavedTable(
     }
 
     public Partitioning partitioning() {
-        return "range".equals(options.get("partitioning")) ? Partitioning.RANGE : Partitioning.HASH;
+        return List.of("range", "prefix").contains(options.getOrDefault("partitioning", "hash"))
+                ? Partitioning.RANGE
+                : Partitioning.HASH;
     }
 
     public List<DataFile> files() {

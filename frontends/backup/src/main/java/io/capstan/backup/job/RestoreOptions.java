@@ -9,7 +9,6 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
-import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +83,7 @@ public record RestoreOptions(
     TablePolicy newPolicy(SavedTable table, int nodes) {
         Map<String, String> options = new TreeMap<>(table.options());
         replicas.ifPresent(count -> options.put("replicas", count.toString()));
-        if (table.partitioning() == Partitioning.HASH)
+        if (!"range".equals(table.options().get("partitioning")))
             shards.ifPresent(count -> options.put("shards", count.toString()));
         TablePolicy policy =
                 switch (protocols.parse(options)) {

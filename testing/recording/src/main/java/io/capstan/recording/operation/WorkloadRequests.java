@@ -78,6 +78,8 @@ public final class WorkloadRequests {
             case Result.NewestTimestamp _,
                     Result.RowsDigest _,
                     FeedPage _,
+                    Result.ProgramOutput _,
+                    Result.OutputLost _,
                     Result.AdminCompleted _ -> {
                 return withoutResult(
                         operation,

@@ -123,7 +123,11 @@ public record ScenarioRequest(
                                 rows.isEmpty() ? "-" : rows.getFirst().value().toString();
                         case Result.RowsDigest(long rows, var hash, var more) ->
                                 rows + " rows, digest " + hash.hex();
-                        case Result.AdminCompleted _, FeedPage _ -> "done";
+                        case Result.ProgramOutput _,
+                                Result.OutputLost _,
+                                Result.AdminCompleted _,
+                                FeedPage _ ->
+                                "done";
                     };
             case Outcome.Refused refused -> "refused " + refused.code();
             case Outcome.Redirected to -> "redirected to " + to.leader();

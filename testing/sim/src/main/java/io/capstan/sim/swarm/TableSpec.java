@@ -57,7 +57,8 @@ public record TableSpec(String name, TablePolicy policy) {
         ProtocolRules rules = SimulatedProtocol.named(protocol).declared().rules();
         SortedMap<String, String> all = SampleOptions.complete(rules, options);
         all.put("shards", Integer.toString(policy.shards()));
-        if (policy.partitioning() == Partitioning.RANGE) all.put("partitioning", "range");
+        if (policy.partitioning() == Partitioning.RANGE)
+            all.put("partitioning", policy.partitioningOption());
         all.putIfAbsent("version_age", Durations.format(policy.versionAge()));
         all.putIfAbsent("replicas", Integer.toString(policy.replicas()));
         if (Protocols.REGISTRY.parse(all) instanceof PolicyCheck.Accepted accepted)

@@ -299,6 +299,8 @@ public final class OperationRunner {
                     Result.NewestTimestamp _,
                     FeedPage _,
                     Result.RowsDigest _,
+                    Result.ProgramOutput _,
+                    Result.OutputLost _,
                     Result.AdminCompleted _ ->
                     operation.complete(ClientOperation.Result.REFUSED, now);
         }

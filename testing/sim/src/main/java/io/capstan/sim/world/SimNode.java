@@ -179,7 +179,8 @@ public final class SimNode implements Endpoint {
                         new SimReaders(
                                 world, newProcess, newLoop, random.stream("readers" + incarnation)),
                         clock(newProcess),
-                        chance::nextLong);
+                        chance::nextLong,
+                        world.shardPrograms());
         boolean up = newProcess.execute(() -> recover(newProcess, newLoop, ports));
         if (!up || !newLoop.hasStarted()) return;
         id = newLoop.host().id();

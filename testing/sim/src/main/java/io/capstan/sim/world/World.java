@@ -6,6 +6,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.port.RowProgramRunner;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
@@ -58,6 +59,7 @@ public final class World {
     private ProgramVersions program = ProgramVersions.WITHOUT_RAISING;
     private IntFunction<Locality> localityOfPlace = _ -> Locality.NONE;
     private RowProgramRunner rowPrograms = RowProgramRunner.NONE;
+    private ShardPrograms shardPrograms = ShardPrograms.BUILT_IN;
     private boolean clientsFollowPlaces;
     private int nestingDepth;
     private int generation;
@@ -111,6 +113,15 @@ public final class World {
     /// The nodes run the programs of scans with this from now on.
     public void runRowProgramsWith(RowProgramRunner runner) {
         rowPrograms = runner;
+    }
+
+    /// Call it before nodes start.
+    public void runShardProgramsWith(ShardPrograms programs) {
+        shardPrograms = programs;
+    }
+
+    public ShardPrograms shardPrograms() {
+        return shardPrograms;
     }
 
     RowProgramRunner rowPrograms() {

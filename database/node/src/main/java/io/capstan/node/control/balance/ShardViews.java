@@ -178,6 +178,7 @@ final class ShardViews {
 
     private static Optional<Bytes> boundary(
             TableEntry table, ShardDescriptor shard, Bytes key, Optional<Directory> directory) {
+        if (table.policy().keepsPrefixes()) return SplitJob.partitionStart(shard, key);
         Bytes boundary = boundary(table, shard, key);
         return directory.isEmpty()
                 ? Optional.of(boundary)

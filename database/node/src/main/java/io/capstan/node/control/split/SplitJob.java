@@ -7,6 +7,7 @@ import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.program.Partitions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -110,6 +111,12 @@ public final class SplitJob implements JobKind {
     }
 
     private static Job withMiddle(Job job, ShardDescriptor shard, Bytes middle, Catalog catalog) {
+        if (keepsPrefixes(catalog, shard.table()))
+            return partitionStart(shard, middle)
+                    .map(job::withData)
+                    .orElseGet(() ->
+                            job.failed(
+                                    "most of the shard is one partition, which is never divided"));
         Directory directory = Directory.in(catalog.rows(), shard.table()).orElse(null);
         if (directory == null) return job.withData(boundary(shard, middle));
         return directory
@@ -119,8 +126,22 @@ public final class SplitJob implements JobKind {
                 .orElseGet(() -> job.failed("the shard is one partition, which is never divided"));
     }
 
+    private static boolean keepsPrefixes(Catalog catalog, TableId table) {
+        return catalog.table(table).filter(entry -> entry.policy().keepsPrefixes()).isPresent();
+    }
+
+    /// Where a table with `partitioning=prefix` splits instead of at `key`; empty if the shard
+    /// begins there.
+    public static Optional<Bytes> partitionStart(ShardDescriptor shard, Bytes key) {
+        return Optional.of(Partitions.prefixOf(key))
+                .filter(start -> start.compareTo(shard.range().from()) > 0);
+    }
+
     /// Why no shard of the table may begin at this key; empty if one may.
     public static Optional<String> obstacle(Catalog catalog, TableId table, Bytes boundary) {
+        if (boundary.length() > Partitions.PREFIX_BYTES && keepsPrefixes(catalog, table))
+            return Optional.of(
+                    "the key is inside a partition, which is never divided; name at most eight bytes");
         return Directory.in(catalog.rows(), table)
                 .map(Directory::layout)
                 .filter(layout -> layout.divides(boundary))

@@ -1,0 +1,14 @@
+package io.capstan.server;
+
+import io.capstan.core.program.ShardPrograms;
+
+/// The shard programs of all gateways. Every node has them, whichever ports it opens, because any
+/// replica must be able to apply their entries.
+public final class GatewayPrograms {
+    private GatewayPrograms() {}
+
+    public static ShardPrograms all() {
+        ShardPrograms programs = ShardPrograms.BUILT_IN;
+        return programs;
+    }
+}

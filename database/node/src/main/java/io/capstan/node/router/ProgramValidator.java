@@ -1,0 +1,48 @@
+package io.capstan.node.router;
+
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import java.util.Optional;
+
+/// Refuses the calls of shard programs that a cluster or a table cannot run. The replica's node
+/// checks them, because a request may name any shard, and nothing can refuse an entry in the log.
+public final class ProgramValidator {
+    private ProgramValidator() {}
+
+    static Optional<Outcome.Refused> versionRefusal(Catalog catalog) {
+        return catalog.versionRefusal(Feature.SHARD_PROGRAMS, "a shard program");
+    }
+
+    public static Optional<Outcome.Refused> refusal(
+            ProgramCall call, ShardDescriptor shard, TablePolicy policy, ShardPrograms known) {
+        if (known.find(call.kind()).isEmpty())
+            return refused(
+                    "there is no shard program "
+                            + call.kind()
+                            + "; check the versions of client and nodes");
+        if (!policy.has(Trait.TRANSACTIONS) || shard.shard().equals(ShardId.SYSTEM))
+            return refused(
+                    "shard "
+                            + shard.shard()
+                            + " has no transactions, and so runs no programs; use a table with replication=raft");
+        if (shard.partitioning() != Partitioning.RANGE)
+            return refused(
+                    "the rows of shard "
+                            + shard.shard()
+                            + " are not ordered by key, and so it runs no programs; use a table with partitioning=prefix or range");
+        return Optional.empty();
+    }
+
+    private static Optional<Outcome.Refused> refused(String message) {
+        return Optional.of(new Outcome.Refused(ErrorCode.MALFORMED, message));
+    }
+}

@@ -1,0 +1,212 @@
+package io.capstan.node.host;
+
+import io.capstan.core.policy.PolicyOptions;
+import static io.capstan.node.harness.TestPrograms.APPEND;
+import static io.capstan.node.harness.TestPrograms.GET;
+import static io.capstan.node.harness.TestPrograms.THROW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.program.Deadline;
+import io.capstan.core.program.Partitions;
+import io.capstan.core.program.RangePrograms;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.node.harness.TestClient;
+import io.capstan.node.harness.TestCluster;
+import io.capstan.node.harness.TestNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Shard programs, partitions and deadlines on three nodes.
+final class ShardProgramsTest {
+    private static final String KEY = "partitn1key";
+
+    private final BoundsCluster cluster = new BoundsCluster();
+    private final TestCluster world = cluster.world;
+    private final TestClient client = cluster.client;
+    private final TableId table = client.createTable(cluster.node(), "p", policy(2));
+
+    private static TablePolicy policy(int shards) {
+        var options = new TreeMap<>(Map.of("partitioning", "prefix", "shards", "" + shards));
+        return ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy();
+    }
+
+    private static ProgramCall call(int kind, String key) {
+        return new ProgramCall(kind, Partitions.around(Bytes.utf8(key)), Bytes.utf8(key));
+    }
+
+    private Request command(ProgramCall call) {
+        return client.request(
+                table, Consistency.LINEARIZABLE, tag -> new Command.Program(tag, call));
+    }
+
+    private Outcome ask(Request request) {
+        return client.ask(cluster.node(), request);
+    }
+
+    private static Bytes output(Outcome outcome) {
+        assertThat(outcome).isInstanceOf(Outcome.Done.class);
+        return ((Result.ProgramOutput) ((Outcome.Done) outcome).result()).output();
+    }
+
+    private static ErrorCode code(Outcome outcome) {
+        return ((Outcome.Refused) outcome).code();
+    }
+
+    private String value(String key) {
+        return client.get(cluster.node(), table, key);
+    }
+
+    private void write(List<Mutation> rows) {
+        assertThat(
+                        ask(
+                                client.request(
+                                        table,
+                                        Consistency.LINEARIZABLE,
+                                        tag -> new Command.ConditionalWrite(tag, List.of(), rows))))
+                .isInstanceOf(Outcome.Done.class);
+    }
+
+    private Mutation deadline(String key, long inMillis, long graceMillis) {
+        var deadline =
+                new Deadline(world.wallMillis() + inMillis, graceMillis, APPEND, Bytes.utf8(key));
+        return new Mutation.Put(Deadline.key(Bytes.utf8(key), Bytes.utf8(key)), deadline.encode());
+    }
+
+    private void killLeader() {
+        world.kill(world.leaderOf(cluster.shardsOf(table).getFirst().shard()));
+        world.run(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void aRetryAtTheNextLeaderGetsTheLongOutputAndDoesNotRunAgain() {
+        String before = "x".repeat(1_000);
+        client.put(cluster.node(), table, KEY, before);
+        Request append = command(call(APPEND, KEY));
+        assertThat(output(ask(append)).utf8()).isEqualTo(before + "+");
+        killLeader();
+        assertThat(output(ask(append)).utf8()).isEqualTo(before + "+");
+        assertThat(value(KEY)).isEqualTo(before + "+");
+    }
+
+    @Test
+    void aProgramThatThrowsChangesNothingAndStaysRefused() {
+        Request failing = command(call(THROW, KEY));
+        assertThat(code(ask(failing))).isEqualTo(ErrorCode.MALFORMED);
+        world.client().put(cluster.node(), table, "partitn1ok", "yes");
+        assertThat(code(ask(failing))).isEqualTo(ErrorCode.MALFORMED);
+        assertThat(value(KEY)).isEmpty();
+        assertThat(output(ask(command(call(THROW, KEY)))).utf8()).isEqualTo("yes");
+    }
+
+    @Test
+    void callsThatNoShardCanRunAreRefused() {
+        assertThat(code(ask(command(call(999, KEY))))).isEqualTo(ErrorCode.MALFORMED);
+        assertThat(code(ask(command(new ProgramCall(APPEND, KeyRange.ALL, Bytes.utf8(KEY))))))
+                .isEqualTo(ErrorCode.MALFORMED);
+        assertThat(code(ask(cluster.request(table, new Query.Program(call(APPEND, KEY))))))
+                .isEqualTo(ErrorCode.MALFORMED);
+        for (TableId other :
+                List.of(
+                        TableId.SYSTEM,
+                        client.createTable(cluster.node(), "h", TestCluster.policy(1))))
+            assertThat(code(ask(cluster.request(other, new Query.Program(call(GET, KEY))))))
+                    .isEqualTo(ErrorCode.MALFORMED);
+    }
+
+    @Test
+    void programsAndPartitionsWaitForTheirClusterVersion() {
+        TestCluster old = new TestCluster(3);
+        old.awaitCatalog();
+        TestClient early = old.client();
+        TestNode node = old.node("n1");
+        TableId hashed = early.createTable(node, "h", TestCluster.policy(1));
+        Request program =
+                early.request(
+                        hashed,
+                        Consistency.LINEARIZABLE,
+                        tag -> new Command.Program(tag, call(APPEND, KEY)));
+        for (Outcome outcome :
+                List.of(early.ask(node, program), early.askToCreate(node, "p", policy(1))))
+            assertThat(((Outcome.Refused) outcome).message()).contains("version 13");
+    }
+
+    @Test
+    void aQueryWaitsUntilItsOutputIsNotEmpty() {
+        Request waiting = cluster.request(table, new Query.Program(call(GET, KEY), 5_000));
+        client.send(cluster.node(), waiting);
+        world.run(Duration.ofSeconds(3));
+        assertThat(client.answer(waiting)).isEmpty();
+        long written = world.wallMillis();
+        world.client().put(cluster.node(), table, KEY, "here");
+        assertThat(output(client.await(waiting)).utf8()).isEqualTo("here");
+        assertThat(world.wallMillis() - written).isLessThan(20);
+        assertThat(
+                        output(
+                                ask(
+                                        cluster.request(
+                                                table,
+                                                new Query.Program(call(GET, "partitn1none"), 50)))))
+                .isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
+    void aRangeIsCountedAndDeletedShardByShard() {
+        write(
+                IntStream.range(0, 1_000)
+                        .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.ofLong(i), Bytes.EMPTY))
+                        .toList());
+        write(List.of(new Mutation.Put(Bytes.ofLong(-1), Bytes.EMPTY)));
+        Request count =
+                cluster.request(table, new Query.Program(RangePrograms.count(KeyRange.ALL)));
+        var first = new RangePrograms.Progress(1_000, Bytes.ofLong(Long.MIN_VALUE));
+        assertThat(RangePrograms.Progress.decode(output(ask(count)))).isEqualTo(first);
+        assertThat(
+                        RangePrograms.Progress.decode(
+                                output(ask(command(RangePrograms.delete(KeyRange.ALL))))))
+                .isEqualTo(first);
+        KeyRange rest = first.rest(KeyRange.ALL).orElseThrow();
+        assertThat(RangePrograms.Progress.decode(output(ask(command(RangePrograms.delete(rest))))))
+                .isEqualTo(new RangePrograms.Progress(1, Bytes.EMPTY));
+        assertThat(client.scan(cluster.node(), table, 100)).isEmpty();
+    }
+
+    @Test
+    void aDeadlineRunsOnceAfterASplitAndANewLeader() {
+        String other = "partitn2key";
+        write(List.of(deadline(KEY, 20_000, 0), deadline(other, 20_000, 0)));
+        assertThat(cluster.ask(new AdminOperation.SplitTable(table, Bytes.utf8(other))))
+                .isInstanceOf(Outcome.Refused.class);
+        cluster.run(new AdminOperation.SplitTable(table, Bytes.utf8("partitn2")));
+        killLeader();
+        assertThat(value(KEY) + value(other)).isEmpty();
+        world.run(Duration.ofSeconds(20));
+        assertThat(value(KEY) + " " + value(other)).isEqualTo("+ +");
+    }
+
+    @Test
+    void aNewLeaderWaitsForTheGraceOfADeadline() {
+        write(List.of(deadline(KEY, 1_000, 10_000)));
+        killLeader();
+        assertThat(value(KEY)).isEmpty();
+        world.run(Duration.ofSeconds(10));
+        assertThat(value(KEY)).isEqualTo("+");
+    }
+}

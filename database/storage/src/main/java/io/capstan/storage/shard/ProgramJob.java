@@ -1,0 +1,46 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.port.KvStore;
+import io.capstan.core.port.Readers;
+import io.capstan.core.port.RowProgramRunner;
+import io.capstan.core.program.ProgramRun;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A long run of a shard program that does not write, on a snapshot of the store. The host's loop
+/// creates it, and a reader thread runs it.
+public final class ProgramJob implements Readers.Job {
+    private final KvStore.Snapshot snapshot;
+    private final Supplier<ProgramRun> work;
+    private @Nullable ProgramRun run;
+
+    ProgramJob(KvStore.Snapshot snapshot, Supplier<ProgramRun> work) {
+        this.snapshot = snapshot;
+        this.work = work;
+    }
+
+    @Override
+    public int maxExamined() {
+        return Query.MAX_ROWS;
+    }
+
+    /// A broken store fails again on the loop, which knows what to do.
+    @Override
+    public Result run(RowProgramRunner programs, int maxRows, LongSupplier nanos) {
+        try (snapshot) {
+            run = work.get();
+        } catch (RuntimeException _) {
+            run = null;
+        }
+        return Result.WRITTEN;
+    }
+
+    /// Call it after the job has run. Empty if the store could not be read.
+    public Optional<ProgramRun> result() {
+        return Optional.ofNullable(run);
+    }
+}

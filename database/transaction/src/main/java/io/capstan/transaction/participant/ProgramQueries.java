@@ -1,0 +1,131 @@
+package io.capstan.transaction.participant;
+
+import io.capstan.core.program.ProgramRun;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
+import io.capstan.storage.shard.ProgramJob;
+import io.capstan.storage.shard.ShardStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs the queries that carry a shard program, once their level allows it: on the loop if they are
+/// short, else on a reader thread. It holds back those that wait for an output.
+///
+/// A query that waits is run again on a later state of the same replica. That state still includes
+/// all that its level had to include, so the level needs no second proof.
+final class ProgramQueries {
+    /// Each runs again after every batch. A further query that would wait is refused with
+    /// `CAP-1103`.
+    private static final int MAX_WAITING = 1_024;
+
+    /// `again` begins the read anew; `index` is the applied index at which the output was empty.
+    private record Waiting(Request request, long index, long untilNanos, Runnable again) {}
+
+    private final ParticipantContext context;
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    ProgramQueries(ParticipantContext context) {
+        this.context = context;
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    void run(
+            Request request,
+            ProgramCall call,
+            ReplicaEvidence evidence,
+            long untilNanos,
+            Runnable again) {
+        ShardStore store = context.store();
+        Optional<Outcome> refusal = store.programs().refusal(call, context.programs());
+        if (refusal.isPresent()) {
+            context.answer(request, refusal.get());
+            return;
+        }
+        Outcome.Done granted =
+                context.done(Result.WRITTEN, store.appliedStamp()).withEvidence(evidence);
+        var query = new Waiting(request, store.appliedIndex(), untilNanos, again);
+        store.programs()
+                .runShort(call, context.programs(), context.now().hybrid())
+                .ifPresentOrElse(
+                        run -> ended(query, call, granted, run), () -> start(query, call, granted));
+    }
+
+    private void start(Waiting query, ProgramCall call, Outcome.Done granted) {
+        if (context.store().hasPending())
+            refuse(query, ErrorCode.DISK_STALLED, "has a store that is behind");
+        else if (!context.canStartRead())
+            refuse(query, ErrorCode.OVERLOADED, "has too many long reads");
+        else {
+            ProgramJob job =
+                    context.store()
+                            .programs()
+                            .job(call, context.programs(), context.now().hybrid());
+            context.startRead(
+                    job,
+                    _ ->
+                            job.result()
+                                    .ifPresentOrElse(
+                                            run -> ended(query, call, granted, run),
+                                            () ->
+                                                    refuse(
+                                                            query,
+                                                            ErrorCode.DISK_STALLED,
+                                                            "could not read its store")));
+        }
+    }
+
+    private void ended(Waiting query, ProgramCall call, Outcome.Done granted, ProgramRun run) {
+        switch (run) {
+            case ProgramRun.Failed failed ->
+                    context.answer(query.request(), failed.refusal(call.kind()));
+            case ProgramRun.Returned returned -> {
+                if (returned.output().isEmpty() && !isOver(query)) hold(query);
+                else
+                    context.answer(
+                            query.request(),
+                            granted.withResult(new Result.ProgramOutput(returned.output())));
+            }
+        }
+    }
+
+    private void hold(Waiting query) {
+        if (waiting.size() >= MAX_WAITING) {
+            refuse(query, ErrorCode.OVERLOADED, "has too many waiting queries");
+            return;
+        }
+        waiting.add(query);
+        context.requestTicks();
+    }
+
+    private void refuse(Waiting query, ErrorCode code, String why) {
+        context.answer(
+                query.request(),
+                new Outcome.Refused(
+                        code, "shard " + context.store().shard() + " " + why + "; try again"));
+    }
+
+    private boolean isOver(Waiting query) {
+        return query.untilNanos() <= context.now().monotonicNanos();
+    }
+
+    /// Runs the queries again whose state has changed or whose time is over.
+    void repeatDue() {
+        if (waiting.isEmpty()) return;
+        List<Waiting> all = List.copyOf(waiting);
+        waiting.clear();
+        for (Waiting query : all) {
+            if (!context.isAwaited(query.request())) continue;
+            if (query.index() != context.store().appliedIndex() || isOver(query))
+                query.again().run();
+            else waiting.add(query);
+        }
+    }
+}
