@@ -97,8 +97,13 @@ public final class Reads {
             timestampReads.read(request, read);
             return;
         }
-        // Only the leader knows the locks.
-        if (request.operation() instanceof TransactionQuery && !(state.role instanceof Leader)) {
+        // Only the leader knows the locks, and a follower hears of a commit as late as the next
+        // heartbeat.
+        boolean needsLeader =
+                request.operation() instanceof TransactionQuery
+                        || (request.operation().isLongPoll()
+                                && request.level() instanceof Consistency.Linearizable);
+        if (needsLeader && !(state.role instanceof Leader)) {
             state.redirect(request.id());
             return;
         }

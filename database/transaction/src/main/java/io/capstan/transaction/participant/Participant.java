@@ -70,6 +70,7 @@ public final class Participant {
         isLeader = leads;
         locks.submitWaiting();
         heartbeats.forgetAll();
+        if (!leads) programQueries.leaderLost();
         locks = new LockRequests(context);
         if (needsTicks()) context.requestTicks();
     }

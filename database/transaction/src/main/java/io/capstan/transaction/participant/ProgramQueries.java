@@ -1,5 +1,6 @@
 package io.capstan.transaction.participant;
 
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.program.ProgramRun;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -114,6 +115,16 @@ final class ProgramQueries {
 
     private boolean isOver(Waiting query) {
         return query.untilNanos() <= context.now().monotonicNanos();
+    }
+
+    /// Linearizable queries move to the next leader, instead of waiting where nothing may change.
+    void leaderLost() {
+        List<Waiting> all = List.copyOf(waiting);
+        waiting.clear();
+        for (Waiting query : all)
+            if (query.request().level() instanceof Consistency.Linearizable)
+                refuse(query, ErrorCode.NO_LEADER, "has lost its leader");
+            else waiting.add(query);
     }
 
     /// Runs the queries again whose state has changed or whose time is over.
