@@ -1,0 +1,25 @@
+package io.capstan.cql.store;
+
+/// The values of a row that are neither deleted nor expired, its marker included.
+public record LiveRow(Bytes clustering, Cells cells) {
+    public static final LiveRow NONE = new LiveRow(Bytes.EMPTY, Cells.NONE);
+
+    public boolean isEmpty() {
+        return cells.isEmpty();
+    }
+
+    /// The cell of a column that is not a collection; null if it has no value.
+    public @Nullable Cell cell(int column) {
+        return cells.find(column, Bytes.EMPTY);
+    }
+
+    /// The cells of a collection, in the unsigned order of their elements.
+    public List<Cell> elements(int column) {
+        return cells.all().stream().filter(cell -> cell.column() == column).toList();
+    }
+
+    /// The sum of the totals of a counter's coordinators; empty if it has no value.
+    public OptionalLong counter(int column) {
+        return elements(column).stream().mapToLong(cell -> cell.value().longAt(0)).reduce(Long::sum);
+    }
+}

@@ -1,0 +1,16 @@
+package io.capstan.cql.store;
+
+/// Receives the rows of a read, in their order. It must not throw.
+@FunctionalInterface
+public interface RowVisitor {
+    enum Next {
+        ROW,
+        /// Skips the rest of this partition.
+        PARTITION,
+        STOP
+    }
+
+    /// `row` is null for a partition that has static values but no live row in the slices, unless
+    /// the read began within that partition.
+    Next visit(Bytes partitionKey, LiveRow statics, @Nullable LiveRow row);
+}
