@@ -143,6 +143,17 @@ public final class Cells {
         return this;
     }
 
+    /// When the last value expires: `written` if there is none, zero if one stays.
+    HybridTime expiry(HybridTime written) {
+        HybridTime last = written;
+        for (Cell cell : cells) {
+            if (cell.kind() != Cell.Kind.VALUE) continue;
+            if (!cell.expires()) return HybridTime.ZERO;
+            last = HybridTime.max(last, HybridTime.ofMillis(1000 * cell.expirySeconds()));
+        }
+        return last;
+    }
+
     /// Cells that are in order already, and of which none deletes another.
     static Cells ofPart(List<Cell> part) {
         return new Cells(part);

@@ -61,6 +61,15 @@ public enum ConflictRule implements Conflict {
                                             newer.past().covers(older.past().with(older.dot()))))
                     .toList();
         }
+    },
+
+    /// Every column, and every element of a collection, has a timestamp of its own, and the later
+    /// one wins (`io.capstan.core.cell`).
+    CELLS {
+        @Override
+        List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {
+            return CellRows.merged(ours, theirs);
+        }
     };
 
     abstract List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs);

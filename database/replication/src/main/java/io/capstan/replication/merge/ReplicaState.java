@@ -67,6 +67,7 @@ public abstract class ReplicaState<M extends Message> {
 
     private final long maxVersionAgeMillis;
     private long historySinceMillis;
+private long startMillis;
     private final SortedMap<NodeId, Liveness> livenessByNode = new TreeMap<>();
     private long lastCorrelationId;
     private long timeoutAtNanos = Long.MAX_VALUE;
@@ -107,12 +108,18 @@ public abstract class ReplicaState<M extends Message> {
     public void beginStep(CurrentTime stepNow, Outbox<M> stepOut) {
         now = stepNow;
         out = stepOut;
+if (startMillis == 0) startMillis = now.wall().millis();
         if (historySinceMillis != 0)
             versionAgeMillis =
                     Math.clamp(now.hybrid().millis() - historySinceMillis, 0, maxVersionAgeMillis);
     }
 
-    public long nanos() {
+    /// The wall clock at this replica's first step.
+long startMillis() {
+return startMillis;
+}
+
+public long nanos() {
         return now.monotonicNanos();
     }
 
@@ -222,7 +229,8 @@ public abstract class ReplicaState<M extends Message> {
     /// with the context of all of them.
     public List<Row> visibleRows(VersionedRow row) {
         List<RowVersion> values = row.values(now.hybrid());
-        if (values.isEmpty()) return List.of();
+        if (policy.conflict() == ConflictRule.CELLS) return List.of(CellRows.visible(row));
+if (values.isEmpty()) return List.of();
         if (policy.conflict() == ConflictRule.CRDT)
             return CrdtRows.visible(descriptor.table(), row);
         Bytes context =

@@ -197,7 +197,7 @@ public final class MergedChanges {
         if (!poll.keys().contains(row.key())
                 || row.versions().stream().noneMatch(version -> isNew(version, from))) return;
         List<RowVersion> values = row.storedValues();
-        Optional<Row> shown =
+        Optional<Row> shown = rows.conflictRule() == ConflictRule.CELLS ? Optional.of(CellRows.visible(row)) :
                 rows.conflictRule() == ConflictRule.CRDT && !values.isEmpty()
                         ? CrdtRows.visible(shard.table(), row).stream().findFirst()
                         : values.stream()

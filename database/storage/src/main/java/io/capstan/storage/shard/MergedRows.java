@@ -62,7 +62,10 @@ final class MergedRows {
     /// Deleted rows of the merge in progress.
     private final TreeMap<Bytes, VersionedRow> deleted = new TreeMap<>();
 
-    private final DotSet held;
+    /// What [CellGc] has made of rows, in a batch that the store may not have yet.
+private final Map<Bytes, Optional<VersionedRow>> purged = new LinkedHashMap<>();
+
+private final DotSet held;
     private final MergedHistory history;
     private boolean heldChanged;
     private ConflictRule conflictRule = ConflictRule.LWW;
@@ -171,7 +174,9 @@ final class MergedRows {
     Optional<VersionedRow> row(Bytes routingKey) {
         VersionedRow pending = changed.get(routingKey);
         if (pending != null) return Optional.of(pending);
-        RowCache.CachedRow known = cache.find(routingKey);
+        Optional<VersionedRow> rest = purged.isEmpty() ? null : purged.get(routingKey);
+if (rest != null) return rest;
+RowCache.CachedRow known = cache.find(routingKey);
         if (known != null) return known.row().map(row -> decoded(row.value()));
         Optional<Bytes> stored = store.latest().get(section.concat(routingKey));
         Optional<VersionedRow> found = stored.map(MergedRows::decoded);
@@ -180,7 +185,28 @@ final class MergedRows {
         return found;
     }
 
-    /// A row in its stored form, for the cache.
+    /// Turns stored rows into the form in which they may leave this replica: without cells that the
+/// head of their partition deletes. Use it for one read.
+UnaryOperator<VersionedRow> shown() {
+return conflictRule == ConflictRule.CELLS ? new HeadDeletions(this) : UnaryOperator.identity();
+}
+
+/// Keeps only these versions of the row, once the batch is written.
+void purge(VersionedRow row, List<RowVersion> kept, KvBatch batch) {
+Optional<VersionedRow> rest = kept.isEmpty() ? Optional.empty() : Optional.of(new VersionedRow(row.key(), kept));
+if (rest.isEmpty()) batch.delete(section.concat(row.key()));
+else batch.put(section.concat(row.key()), encoded(rest.get()));
+if (kept.size() < row.versions().size()) history.removed(row);
+purged.put(row.key(), rest);
+cache.remove(row.key());
+}
+
+/// The store has the batch of the last [#purge].
+void purgesWritten() {
+purged.clear();
+}
+
+/// A row in its stored form, for the cache.
     private static Row cacheableRow(Bytes routingKey, Bytes stored) {
         return new Row(routingKey, stored, HybridTime.ZERO);
     }
@@ -202,7 +228,15 @@ final class MergedRows {
         }
     }
 
-    MergedRowCursor cursor() {
+    /// Passes the rows in a range of routing keys to `visitor`, until it returns false.
+void scan(KeyRange keys, boolean descending, Predicate<VersionedRow> visitor) {
+try (MergedRowCursor cursor = cursor()) {
+boolean more = cursor.seek(keys, descending);
+while (more && visitor.test(cursor.row())) more = cursor.next();
+}
+}
+
+MergedRowCursor cursor() {
         return new MergedRowCursor(store.latest(), section, changed);
     }
 
@@ -273,7 +307,7 @@ final class MergedRows {
         for (Bytes key : keys.get()) {
             Bytes routingKey = partitioning.routingKey(key);
             Optional<VersionedRow> row =
-                    known.contains(routingKey) ? Optional.empty() : row(routingKey);
+                    known.contains(routingKey) ? Optional.empty() : row(routingKey).map(shown());
             if (row.isEmpty()) continue;
             rows.put(routingKey, row.get());
             bytes += row.get().weight();
@@ -329,6 +363,7 @@ final class MergedRows {
         permanent.forEach(cache::update);
         permanent.clear();
         changed.clear();
+purgesWritten();
         writtenKeys.clear();
         heldChanged = false;
         if (deletedRanges.isCheckDue())

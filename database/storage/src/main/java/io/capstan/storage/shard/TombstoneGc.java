@@ -98,13 +98,13 @@ final class TombstoneGc implements ShardGc {
     }
 
     private boolean isRemovable(VersionedRow row, HybridTime horizon) {
-        for (RowVersion version : row.versions()) if (!isRemovable(version, horizon)) return false;
+        for (RowVersion version : row.versions()) if (!isRemovable(version, horizon, heldByAll)) return false;
         return true;
     }
 
     /// The stamp of a register is that of the last request that it answered. A duplicate of that
     /// request may still arrive, and its answer is stored in the row.
-    private boolean isRemovable(RowVersion version, HybridTime horizon) {
+    static boolean isRemovable(RowVersion version, HybridTime horizon, VectorClock heldByAll) {
         HybridTime last = HybridTime.max(version.coordinatorTime(), version.stamp());
         if (version.isLive(horizon) || last.isAfter(horizon)) return false;
         return heldByAll.count(version.dot().writer()) >= version.dot().number();

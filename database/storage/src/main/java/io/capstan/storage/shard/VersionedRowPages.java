@@ -26,6 +26,7 @@ final class VersionedRowPages {
         return switch (query) {
             case Query.Get get -> get(get);
             case Query.Scan scan -> new ScanPage(scan).read();
+            case Query.Slice slice -> SlicePage.read(slice, rows);
             case Query.Program _, TransactionQuery _, FeedPoll _ ->
                     throw Invariant.violation("%s in a leaderless table", query);
             case Query.Digest digest ->
@@ -41,11 +42,12 @@ final class VersionedRowPages {
 
     private FetchResult.Rows get(Query.Get get) {
         List<VersionedRow> found = new ArrayList<>();
-        long bytes = 0;
+        UnaryOperator<VersionedRow> shown = rows.shown();
+long bytes = 0;
         for (Bytes key : get.keys()) {
             if (found.size() == Query.MAX_ROWS || bytes >= Query.MAX_BYTES)
                 return new FetchResult.Rows(found, key);
-            var row = rows.row(partitioning.routingKey(key));
+            var row = rows.row(partitioning.routingKey(key)).map(shown);
             if (row.isEmpty()) continue;
             found.add(row.get());
             bytes += row.get().weight();
@@ -58,7 +60,8 @@ final class VersionedRowPages {
         private final Query.Scan scan;
         private final int limit;
         private final List<VersionedRow> found = new ArrayList<>();
-        private long bytes;
+        private final UnaryOperator<VersionedRow> shown = rows.shown();
+private long bytes;
         private int visited;
         private Bytes last = Bytes.EMPTY;
         private Bytes more = Bytes.EMPTY;
@@ -89,7 +92,7 @@ final class VersionedRowPages {
             visited++;
             last = row.key();
             if (past || row.key().compareTo(scan.from()) < 0) return true;
-            found.add(row);
+            found.add(shown.apply(row));
             bytes += row.weight();
             return true;
         }

@@ -58,7 +58,8 @@ final class ReadRepair {
     void sendMissing(
             PendingRead reading, ReplicaId member, @Nullable ReadPage page, ReadPage whole) {
         List<VersionedRow> stale = page == null ? whole.rows() : page.outdatedRows(whole);
-        stale =
+        if (state.policy.conflict() == ConflictRule.CELLS) stale = withCellsToKeep(stale, page);
+stale =
                 stale.stream()
                         .filter(row ->
                                 !stabilityTracker.isStableDeletion(row)
@@ -68,7 +69,20 @@ final class ReadRepair {
         else send(reading, member, stale);
     }
 
-    /// Whether the member holds the deletion, and so may have left it out.
+    /// Leaves out the rows that differ only in deleted cells which the member may have removed.
+private List<VersionedRow> withCellsToKeep(List<VersionedRow> stale, @Nullable ReadPage page) {
+if (page == null || stale.isEmpty()) return stale;
+Map<Bytes, List<RowVersion>> held = new LinkedHashMap<>();
+for (VersionedRow row : page.rows()) held.put(row.key(), row.versions());
+return stale.stream().filter(row -> lacksCells(held.get(row.key()), row)).toList();
+}
+
+private boolean lacksCells(@Nullable List<RowVersion> held, VersionedRow row) {
+if (held == null || !row.versions().containsAll(held)) return true;
+return row.versions().stream().anyMatch(version -> !held.contains(version) && !stabilityTracker.isStableDeletion(new VersionedRow(row.key(), version)));
+}
+
+/// Whether the member holds the deletion, and so may have left it out.
     private boolean isSkippedDeletion(PendingRead reading, ReplicaId member, VersionedRow row) {
         if (!reading.skipsDeletedRows || !row.values(state.now.hybrid()).isEmpty()) return false;
         DotSet held = stabilityTracker.heldBy(member);

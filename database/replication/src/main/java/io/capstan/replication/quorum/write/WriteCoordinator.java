@@ -87,7 +87,9 @@ public final class WriteCoordinator {
             state.out.reply(request.id(), refused.get());
         } else if (state.sizes.isConditional()) {
             registers.change(request, operation);
-        } else if (state.policy.conflict() != ConflictRule.LWW) {
+        } else if (state.policy.conflict() == ConflictRule.CELLS) {
+writeCells(request, operation);
+} else if (state.policy.conflict() != ConflictRule.LWW) {
             siblingWrites.readRows(request, operation);
         } else if (state.sizes.supportsLinearizable() && !operation.tag().startTimeConfirmed()) {
             timestampQuery.begin(request, operation);
@@ -96,7 +98,19 @@ public final class WriteCoordinator {
         }
     }
 
-    /// Whether the ticket was ours.
+    private void writeCells(Request request, Command.ConditionalWrite operation) {
+CellWrite cells;
+try {
+cells = CellWrite.of(operation);
+} catch (MalformedDataException invalid) {
+state.refuse(request.id(), ErrorCode.MALFORMED, "a table with conflict=cells takes only puts of cells (" + invalid.getMessage() + "); write it with CQL");
+return;
+}
+if (cells.needsRows()) siblingWrites.readRows(request, operation);
+else write(request, operation, cells::toRows);
+}
+
+/// Whether the ticket was ours.
     public boolean fetched(long ticket, FetchResult answer) {
         return siblingWrites.fetched(ticket, answer, this::write);
     }

@@ -1,0 +1,118 @@
+package io.capstan.replication.merge;
+
+/// Decides the writes to cells that depend on the coordinator's own rows: turns [Increments] into
+/// totals, and refuses to let a row grow beyond what one message can carry.
+///
+/// Invariant: an increment counts at most once. Only the replica that it names accepts it. That
+/// replica remembers it until it expires, and after a restart accepts none that it might have
+/// accepted before.
+final class CellDecisions {
+    /// A write that would leave a heavier row is refused.
+    static final int MAX_ROW_BYTES = 2 << 20;
+
+    /// The most increments that are remembered; more are refused as overload.
+    private static final int MAX_COUNTED = 1 << 18;
+
+    /// In multiples of the clocks' error: a start time may be two ahead of a wall clock, and a
+    /// restart may set that back by two.
+    private static final int CLOCK_MARGIN = 4;
+
+    /// The requests of one client that were counted. It awaits none below `lowestAwaited`.
+    private static final class Counted {
+        final TreeSet<Long> numbers = new TreeSet<>();
+        long lowestAwaited;
+        HybridTime expiry = HybridTime.ZERO;
+    }
+
+    private final ReplicaState<?> state;
+    private final LocalLog log;
+
+    /// The client that has been silent longest is first.
+    private final LinkedHashMap<ClientId, Counted> byClient = new LinkedHashMap<>();
+
+    private int remembered;
+    private HybridTime forgottenUntil = HybridTime.ZERO;
+
+    /// The name of this replica's totals. It is random, because ids repeat in a restored table.
+    private Bytes element = Bytes.EMPTY;
+
+    CellDecisions(ReplicaState<?> state, LocalLog log) {
+        this.state = state;
+        this.log = log;
+    }
+
+    /// The write as it is sent; empty if the request was refused. `rowOf`: this replica's copy.
+    Optional<CellWrite> decide(Request request, Command.ConditionalWrite operation, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        CellWrite write = CellWrite.of(operation);
+        boolean counts = operation.mutations().stream().anyMatch(each -> !each.context().isEmpty());
+        Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
+        if (refused == null) refused = refusalOfSize(write, rowOf);
+        if (refused == null) return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
+        state.out.reply(request.id(), refused);
+        return Optional.empty();
+    }
+
+    private static Outcome.@Nullable Refused refusalOfSize(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        for (Map.Entry<Bytes, Cells> each : write.rows().entrySet()) {
+            VersionedRow held = rowOf.apply(each.getKey());
+            if (held == null || held.weight() <= MAX_ROW_BYTES / 2) continue;
+            Cells before = CellRows.cellsOf(held);
+            int growth = before.merge(each.getValue()).encode().length() - before.encode().length();
+            if (growth > 0 && held.weight() + growth > MAX_ROW_BYTES)
+                return new Outcome.Refused(
+                        ErrorCode.VALUE_FULL,
+                        "a row would have more than " + MAX_ROW_BYTES + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
+        }
+        return null;
+    }
+
+    private Outcome.@Nullable Refused refusalOfIncrements(Command.ConditionalWrite operation) {
+        RequestTag tag = operation.tag();
+        Bytes own = Increments.context(state.self);
+        if (!operation.mutations().stream().allMatch(each -> each.context().isEmpty() || each.context().equals(own)))
+            return new Outcome.Refused(ErrorCode.CONTEXT_AHEAD, "the increment names another replica than that of " + state.node + "; send it again when that replica is reachable");
+        long margin = CLOCK_MARGIN * state.options.maxClockErrorMillis();
+        if (log.writer().epoch() > 1 && tag.startTime().millis() <= state.startMillis() + margin)
+            return new Outcome.Refused(ErrorCode.CONTEXT_AHEAD, state.node + " has just restarted, and cannot tell whether it has counted the increment before; send a new one");
+        forgetExpired();
+        Counted counted = byClient.get(tag.id().client());
+        if (!tag.expiry().isAfter(forgottenUntil) || (counted != null && tag.id().number() < counted.lowestAwaited))
+            return new Outcome.Refused(ErrorCode.FORGOTTEN, "the increment " + tag.id() + " is no longer awaited; read the counter");
+        if (remembered >= MAX_COUNTED && (counted == null || tag.lowestAwaited() <= counted.lowestAwaited))
+            return new Outcome.Refused(ErrorCode.OVERLOADED, remembered + " increments are open at " + state.node + "; retry later");
+        return null;
+    }
+
+    private void forgetExpired() {
+        while (!byClient.isEmpty() && state.now.hybrid().isAfter(byClient.firstEntry().getValue().expiry)) {
+            Counted over = byClient.pollFirstEntry().getValue();
+            forgottenUntil = HybridTime.max(forgottenUntil, over.expiry);
+            remembered -= over.numbers.size();
+        }
+    }
+
+    private CellWrite withTotals(CellWrite write, RequestTag tag, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        if (element.isEmpty()) element = Bytes.ofLong(state.random.nextLong() ^ state.now.hybrid().value());
+        boolean isRepeated = !remember(tag);
+        Map<Bytes, Cells> rows = new LinkedHashMap<>();
+        write.rows().forEach((key, cells) -> {
+            VersionedRow held = rowOf.apply(key);
+            rows.put(key, Increments.resolve(cells, held == null ? Cells.NONE : CellRows.cellsOf(held), element, isRepeated));
+        });
+        return new CellWrite(rows);
+    }
+
+    /// Whether the request is new.
+    private boolean remember(RequestTag tag) {
+        Counted counted = byClient.get(tag.id().client());
+        if (counted == null) counted = new Counted();
+        byClient.putLast(tag.id().client(), counted);
+        remembered -= counted.numbers.size();
+        boolean isNew = counted.numbers.add(tag.id().number());
+        counted.lowestAwaited = Math.max(counted.lowestAwaited, Math.min(tag.lowestAwaited(), tag.id().number()));
+        counted.numbers.headSet(counted.lowestAwaited).clear();
+        counted.expiry = HybridTime.max(counted.expiry, tag.expiry());
+        remembered += counted.numbers.size();
+        return isNew;
+    }
+}
