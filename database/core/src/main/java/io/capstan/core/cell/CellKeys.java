@@ -12,7 +12,7 @@ import io.capstan.core.wire.WireWriter;
 /// the deletions of ranges of rows.
 @Internal
 public final class CellKeys {
-    private static final int HEADER_BYTES = Long.BYTES + Short.BYTES;
+    public static final int HEADER_BYTES = Long.BYTES + Short.BYTES;
 
     private CellKeys() {}
 

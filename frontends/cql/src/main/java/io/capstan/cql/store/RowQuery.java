@@ -18,8 +18,12 @@ public sealed interface RowQuery {
             implements RowQuery {}
 
     /// The partitions with tokens from `first` to `last`, both included, in their order.
-    record Tokens(StoredTable table, long first, long last, @Nullable Position after)
-            implements RowQuery {}
+    record Tokens(StoredTable table, long first, long last, @Nullable Position after) implements RowQuery {
+/// Their stored keys; none if the range is empty.
+KeyRange keys() {
+return new KeyRange(CellKeys.before(first), first > last ? CellKeys.before(first) : CellKeys.before(last).prefixEnd());
+}
+}
 
     /// Those rows of `range` that have a live cell with this term, in their order; for a static
     /// cell, all rows of its partition.

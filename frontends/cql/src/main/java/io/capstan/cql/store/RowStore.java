@@ -5,14 +5,17 @@ import java.util.function.Consumer;
 /// Reads and writes the rows of CQL's tables. Calls and callbacks happen on the gateway's loop;
 /// every call ends in one [StoreOutcome], possibly before it returns.
 public interface RowStore {
+    /// The same store, whose requests are charged to this user.
+    RowStore as(User user);
+
     /// Creates the table, or the table of an index, unless it exists.
     void create(String table, Replication replication, Consumer<StoreOutcome> done);
 
     /// Drops the table, if it exists.
     void drop(String table, Consumer<StoreOutcome> done);
 
-    /// Deletes all rows of the table and of its indexes, and forgets their timestamps.
-    void truncate(StoredTable table, Consumer<StoreOutcome> done);
+    /// Begins to change the number and places of the table's replicas.
+    void alter(String table, Replication replication, Consumer<StoreOutcome> done);
 
     /// Writes the updates, of which each is atomic. If they are `logged`, and one takes effect, all
     /// do sooner or later.
@@ -38,7 +41,7 @@ public interface RowStore {
             Consumer<StoreOutcome> done);
 
     /// Adds the entries of all present rows to one of the table's indexes. Call it once every
-    /// gateway writes with that index.
+    /// gateway writes with that index. It needs all replicas; after a failure, call it again.
     void buildIndex(StoredTable table, StoredIndex index, Consumer<StoreOutcome> done);
 
     /// It may be asked several times; the last answer counts. It must not throw.

@@ -1,0 +1,169 @@
+package io.capstan.cql.store;
+
+/// Reads the rows that the entries of one term point to, and shows those that still have the term.
+///
+/// It deletes an entry only if the row shows a later write in its place. An entry whose cell is
+/// simply not there stays: the write of the row may be on its way.
+final class IndexRead {
+    private static final Bytes ZERO = Bytes.wrap(new byte[1]);
+
+    /// The most entries in a page; their rows are read at the same time.
+    private static final int MAX_ENTRIES = 64;
+
+    /// An entry, and its row with the head once they are read.
+    private static final class Candidate {
+        final Bytes entryKey;
+        final Cells entry;
+        final Bytes key;
+        final List<Row> rows = new ArrayList<>(2);
+
+        Candidate(Row row, Cells entry) {
+            entryKey = row.key();
+            this.entry = entry;
+            key = CellKeys.clusteringOf(entryKey);
+        }
+
+        Cells cellsOf(Bytes wanted) {
+            for (Row row : rows) if (row.key().equals(wanted)) return Cells.decode(row.value());
+            return Cells.NONE;
+        }
+    }
+
+    private final TableRequests requests;
+    private final RowQuery.Indexed query;
+    private final Level level;
+    private final RowAssembler rows;
+    private final Consumer<StoreOutcome> done;
+    private final Bytes termHead;
+    private final KeyRange keys;
+    private final long nowSeconds;
+    private final ArrayDeque<Slice> slices = new ArrayDeque<>();
+    private final ArrayDeque<Candidate> candidates = new ArrayDeque<>();
+    private final List<Mutation.Put> outdated = new ArrayList<>();
+
+    /// The partition whose rows were all shown because of a static cell.
+    private Bytes expanded = Bytes.EMPTY;
+
+    private int limit;
+    private int unread;
+    private @Nullable StoreOutcome failure;
+
+    IndexRead(TableRequests requests, RowQuery.Indexed query, Level level, int expectedRows, RowAssembler rows, Consumer<StoreOutcome> done) {
+        this.requests = requests;
+        this.query = query;
+        this.level = level;
+        this.rows = rows;
+        this.done = done;
+        termHead = IndexEntries.headOf(query.term());
+        keys = query.range().keys();
+        nowSeconds = requests.nowSeconds();
+        limit = Math.clamp(expectedRows, 1, MAX_ENTRIES);
+    }
+
+    void start() {
+        RowQuery.Position after = query.range().after();
+        Bytes from = keys.from();
+        if (after != null) {
+            Bytes head = RowWrite.headOf(after.partitionKey());
+            Bytes clustering = query.table().clustered() ? after.clustering() : null;
+            if (clustering != null && keys.contains(head)) slices.add(Slice.of(head));
+            Bytes next = clustering == null ? head.prefixEnd() : head.concat(clustering).concat(ZERO);
+            if (next.compareTo(from) > 0) from = next;
+        }
+        if (keys.contains(from)) slices.add(new Slice(from, keys.until()));
+        advance();
+    }
+
+    private void advance() {
+        while (!rows.isStopped() && !candidates.isEmpty()) if (!show(candidates.remove())) return;
+        deleteOutdated();
+        if (rows.isStopped() || slices.isEmpty()) done.accept(StoreOutcome.DONE);
+        else requests.withTable(query.index().name(), index -> fetchEntries(index, slices.remove()), done);
+    }
+
+    private void fetchEntries(TableEntry index, Slice slice) {
+        requests.read(index, termHead, new Query.Slice(termHead, slice.from(), slice.until(), limit, false), level, page -> {
+            if (!page.continuation().isEmpty()) {
+                Slice rest = new Slice(CellKeys.clusteringOf(page.continuation()).concat(ZERO), slice.until());
+                if (!rest.isEmpty()) slices.addFirst(rest);
+            }
+            limit = Math.min(MAX_ENTRIES, PartitionRead.larger(limit));
+            for (Row row : page.rows()) {
+                Candidate candidate = new Candidate(row, Cells.decode(row.value()).live(nowSeconds));
+                if (!candidate.entry.isEmpty() && CellKeys.isKey(candidate.key)) candidates.add(candidate);
+            }
+            requests.withTable(query.table().name(), this::fetchRows, done);
+        }, done);
+    }
+
+    private void fetchRows(TableEntry table) {
+        unread = candidates.size() + 1;
+        for (Candidate each : candidates)
+            fetch(table, each, CellKeys.isHead(each.key) ? List.of(each.key) : List.of(CellKeys.headOf(each.key), each.key));
+        rowRead();
+    }
+
+    private void fetch(TableEntry table, Candidate candidate, List<Bytes> wanted) {
+        requests.read(table, candidate.key, new Query.Get(wanted), level, page -> {
+            candidate.rows.addAll(page.rows());
+            if (page.continuation().isEmpty()) rowRead();
+            else fetch(table, candidate, List.of(candidate.key));
+        }, failed -> {
+            failure = failed;
+            rowRead();
+        });
+    }
+
+    private void rowRead() {
+        if (--unread > 0) return;
+        if (failure == null) advance();
+        else done.accept(failure);
+    }
+
+    /// Returns false if it goes on later, after reading a whole partition.
+    private boolean show(Candidate candidate) {
+        Bytes key = candidate.key;
+        Cells cells = candidate.cellsOf(key);
+        Cell range = CellKeys.isHead(key) ? null : candidate.cellsOf(CellKeys.headOf(key)).deletionOfRow(CellKeys.clusteringOf(key));
+        if (range != null) cells = cells.merge(Cells.of(Cell.rowDeletion(range.timestamp())));
+        noteOutdated(candidate, cells);
+        boolean hasTerm = cells.live(nowSeconds).all().stream().anyMatch(cell -> query.term().equals(IndexEntries.termOf(query.index(), key, cell)));
+        if (!hasTerm || CellKeys.headOf(key).equals(expanded)) return true;
+        if (!CellKeys.isHead(key) || !query.table().clustered()) {
+            candidate.rows.forEach(rows::add);
+            return true;
+        }
+        expand(key);
+        return false;
+    }
+
+    private void expand(Bytes head) {
+        expanded = head;
+        Bytes partitionKey = CellKeys.partitionKeyOf(head);
+        RowQuery.Position after = query.range().after();
+        Bytes resumed = after != null && after.partitionKey().equals(partitionKey) ? after.clustering() : null;
+        new PartitionRead(requests, new RowQuery.Partition(query.table(), partitionKey, List.of(Slice.ALL), false, resumed), level, limit, rows, outcome -> {
+            if (outcome instanceof StoreOutcome.Done) advance();
+            else done.accept(outcome);
+        }).start();
+    }
+
+    private void noteOutdated(Candidate candidate, Cells cells) {
+        List<Cell> tombstones = new ArrayList<>();
+        for (Cell entry : candidate.entry.all()) {
+            Cell held = cells.find(entry.column(), entry.element());
+            boolean isReplaced = held != null && held.timestamp() > entry.timestamp()
+                    && !query.term().equals(IndexEntries.termOf(query.index(), candidate.key, held));
+            boolean isDeleted = held == null && cells.merge(Cells.of(entry)).find(entry.column(), entry.element()) == null;
+            if (isReplaced || isDeleted) tombstones.add(Cell.tombstone(entry.column(), entry.element(), entry.timestamp()));
+        }
+        if (!tombstones.isEmpty()) outdated.add(new Mutation.Put(candidate.entryKey, Cells.of(tombstones).encode()));
+    }
+
+    private void deleteOutdated() {
+        if (outdated.isEmpty()) return;
+        RowWrite write = new RowWrite(query.index().name(), RowWrite.Role.INDEX_ENTRIES, List.copyOf(outdated));
+        outdated.clear();
+        new RowWriter(requests).write(List.of(write), Level.ONE, StoreOutcome.Step.SIMPLE, _ -> {});
+    }
+}

@@ -1,0 +1,109 @@
+package io.capstan.cql.store;
+
+/// Completes what gateways have begun and left: logged batches, and conditional writes that were
+/// chosen. It must happen long before a later deletion of their rows is forgotten.
+///
+/// Every gateway does it, since any may be cut off; writing twice changes nothing.
+final class Replay {
+    private static final Duration BATCH_INTERVAL = Duration.ofSeconds(5);
+
+    /// The next serial operation completes a register anyway, and there may be many.
+    private static final Duration REGISTER_INTERVAL = Duration.ofMinutes(2);
+
+    /// Until then the gateway that began a write is still at it.
+    private static final long MIN_AGE_MILLIS = TableRequests.DEADLINE.toMillis();
+
+    private static final int PAGE_ROWS = 256;
+
+    /// Deals with one row, and then runs the task.
+    private interface RowTask {
+        void run(TableEntry table, Row row, Runnable then);
+    }
+
+    private final TableRequests requests;
+    private final ClusterView view;
+
+    Replay(TableRequests requests) {
+        this.requests = requests;
+        view = requests.node().view();
+    }
+
+    void start() {
+        requests.after(BATCH_INTERVAL, this::replayBatches);
+        requests.after(REGISTER_INTERVAL, this::replayRegisters);
+    }
+
+    private void replayBatches() {
+        Optional<TableEntry> log = view.table(BatchLog.TABLE);
+        log.ifPresent(this::growWithCluster);
+        scanAll(log.stream().toList(), this::replayBatch, () -> requests.after(BATCH_INTERVAL, this::replayBatches));
+    }
+
+    private void growWithCluster(TableEntry log) {
+        CellTables tables = new CellTables(requests);
+        if (log.policy().replicas() < Math.min(BatchLog.REPLICATION.replicas(), view.nodes().size()))
+            tables.alter(log, tables.spread(BatchLog.REPLICATION), _ -> {});
+    }
+
+    private void replayBatch(TableEntry log, Row row, Runnable then) {
+        RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
+        if (batch == null || !isOld(batch.time())) then.run();
+        else complete(batch.writes(), () -> {
+            new BatchLog(requests).delete(log, row.key());
+            then.run();
+        }, then);
+    }
+
+    /// The table of registers is younger than its table, so a catalog that has only it is not late.
+    private void replayRegisters() {
+        SortedSet<String> needed = new TreeSet<>();
+        for (TableEntry table : view.tables("")) needed.add(CellTables.registersOf(table.name()));
+        List<TableEntry> tables = new ArrayList<>();
+        for (TableEntry table : view.tables(CellTables.REGISTERS_PREFIX)) {
+            if (needed.contains(table.name())) tables.add(table);
+            else requests.cluster().dropTable(table, _ -> {});
+        }
+        scanAll(tables, this::replayRegister, () -> requests.after(REGISTER_INTERVAL, this::replayRegisters));
+    }
+
+    /// One replica may show a write that was never chosen, so the register is read again.
+    private void replayRegister(TableEntry table, Row row, Runnable then) {
+        if (Register.of(List.of(row)).pending().isEmpty() || !isOld(row.version().millis())) {
+            then.run();
+            return;
+        }
+        requests.read(table, row.key(), Requests.get(row.key()), Level.SERIAL, found -> {
+            Register register = Register.of(found.rows());
+            if (register.pending().isEmpty()) then.run();
+            else complete(register.pending(), () -> register.clear(requests, table, row.key(), then), then);
+        }, _ -> then.run());
+    }
+
+    private boolean isOld(long millis) {
+        return Math.abs(requests.node().loop().wallMillis() - millis) >= MIN_AGE_MILLIS;
+    }
+
+    private void complete(List<RowWrite> writes, Runnable completed, Runnable failed) {
+        new RowWriter(requests).complete(writes, Level.QUORUM, outcome -> (outcome instanceof StoreOutcome.Done ? completed : failed).run());
+    }
+
+    /// Shard by shard, so that one without live replicas does not hide the others.
+    private void scanAll(List<TableEntry> tables, RowTask task, Runnable then) {
+        List<Consumer<Runnable>> scans = new ArrayList<>();
+        for (TableEntry table : tables)
+            for (ShardDescriptor shard : view.shards(table.id()))
+                scans.add(next -> scan(table, shard.range(), Bytes.EMPTY, task, next));
+        inTurn(scans.iterator(), Consumer::accept, then);
+    }
+
+    private void scan(TableEntry table, KeyRange keys, Bytes after, RowTask task, Runnable then) {
+        requests.read(table, keys.from(), new Query.Scan(keys.from(), keys.until(), PAGE_ROWS, after), Level.ONE,
+                page -> inTurn(page.rows().iterator(), (row, next) -> task.run(table, row, next), page.continuation().isEmpty() ? then : () -> scan(table, keys, page.continuation(), task, then)),
+                _ -> then.run());
+    }
+
+    private <T> void inTurn(Iterator<T> items, BiConsumer<T, Runnable> step, Runnable then) {
+        if (items.hasNext()) step.accept(items.next(), () -> requests.node().loop().execute(() -> inTurn(items, step, then)));
+        else then.run();
+    }
+}

@@ -1,0 +1,108 @@
+package io.capstan.cql.store;
+
+/// Encoded cells for rows of one partition, as many as one request takes. Writing them again
+/// changes nothing, unless they are increments.
+record RowWrite(String table, Role role, List<Mutation.Put> rows) {
+    private static final int FORMAT = 1;
+
+    /// The ordinals are stored.
+    enum Role {
+        ROWS,
+        INDEX_ENTRIES,
+        INCREMENTS
+    }
+
+    Bytes firstKey() {
+        return rows.getFirst().key();
+    }
+
+    /// The writes of the updates and of their indexes.
+    static List<RowWrite> of(List<PartitionUpdate> updates) {
+        List<RowWrite> writes = new ArrayList<>(updates.size());
+        for (PartitionUpdate update : updates) {
+            Bytes head = headOf(update.partitionKey());
+            List<Mutation.Put> rows = new ArrayList<>(update.rows().size());
+            IndexEntries entries = update.table().indexes().isEmpty() ? null : new IndexEntries(update.table().indexes());
+            boolean counts = false;
+            for (Map.Entry<Bytes, List<Cell>> row : update.rows().entrySet()) {
+                Bytes key = row.getKey().isEmpty() ? head : head.concat(row.getKey());
+                Cells cells = Cells.of(row.getValue());
+                counts |= Increments.areIn(cells);
+                rows.add(new Mutation.Put(key, cells.encode()));
+                if (entries != null) entries.add(key, cells);
+            }
+            if (entries != null) entries.addWritesTo(writes);
+            addInParts(update.table().name(), counts ? Role.INCREMENTS : Role.ROWS, rows, writes);
+        }
+        return writes;
+    }
+
+    static Bytes headOf(Bytes partitionKey) {
+        return CellKeys.head(Murmur3.token(partitionKey), partitionKey);
+    }
+
+    static void addInParts(String table, Role role, List<Mutation.Put> rows, List<RowWrite> writes) {
+        int from = 0;
+        long bytes = 0;
+        for (int i = 0; i < rows.size(); i++) {
+            int size = rows.get(i).key().length() + rows.get(i).value().length();
+            if (i > from && (i - from == Command.MAX_PARTS || bytes + size > RequestLimits.MAX_REQUEST_BYTES / 2)) {
+                writes.add(new RowWrite(table, role, rows.subList(from, i)));
+                from = i;
+                bytes = 0;
+            }
+            bytes += size;
+        }
+        if (from < rows.size()) writes.add(new RowWrite(table, role, from == 0 ? rows : rows.subList(from, rows.size())));
+    }
+
+    /// Why one of the writes can never succeed; null if there is no such reason.
+    static StoreOutcome.@Nullable Invalid refusal(List<RowWrite> writes) {
+        for (RowWrite write : writes)
+            for (Mutation.Put row : write.rows) {
+                if (row.key().length() > RequestLimits.MAX_KEY_BYTES) return tooLong("Key", row.key(), RequestLimits.MAX_KEY_BYTES);
+                if (row.value().length() > RequestLimits.MAX_VALUE_BYTES) return tooLong("Row", row.value(), RequestLimits.MAX_VALUE_BYTES);
+            }
+        return null;
+    }
+
+    static StoreOutcome.Invalid tooLong(String what, Bytes bytes, int most) {
+        return new StoreOutcome.Invalid(what + " length of " + bytes.length() + " is longer than maximum of " + most);
+    }
+
+    /// As batches and registers store them, with a time whose meaning is theirs.
+    record Stored(long time, List<RowWrite> writes) {
+        Bytes encode() {
+            WireWriter out = new WireWriter().u8(FORMAT).i64(time).varint(writes.size());
+            for (RowWrite write : writes) {
+                out.text(write.table).u8(write.role.ordinal()).varint(write.rows.size());
+                for (Mutation.Put row : write.rows) out.bytes(row.key()).bytes(row.value());
+            }
+            return out.take();
+        }
+
+        /// Null for bytes that somebody else has put into the table.
+        static @Nullable Stored decode(Bytes encoded) {
+            try {
+                WireReader in = new WireReader(encoded);
+                if (in.u8() != FORMAT) return null;
+                long time = in.i64();
+                List<RowWrite> writes = new ArrayList<>();
+                for (int i = in.count(); i > 0; i--) writes.add(read(in));
+                in.requireEnd();
+                return new Stored(time, writes);
+            } catch (MalformedDataException _) {
+                return null;
+            }
+        }
+
+        private static RowWrite read(WireReader in) {
+            String table = in.text();
+            int role = in.u8();
+            List<Mutation.Put> rows = new ArrayList<>();
+            for (int i = in.count(); i > 0; i--) rows.add(new Mutation.Put(in.bytes(), in.bytes()));
+            if (role > Role.INDEX_ENTRIES.ordinal() || rows.isEmpty()) throw new MalformedDataException("not a stored write");
+            return new RowWrite(table, Role.values()[role], rows);
+        }
+    }
+}

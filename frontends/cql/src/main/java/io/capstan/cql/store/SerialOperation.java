@@ -1,0 +1,172 @@
+package io.capstan.cql.store;
+
+/// One conditional write or serial read of a partition. Its [Register], a row with a Paxos of its
+/// own, orders them:
+///
+/// 1. Read the register. If it has a write that may be incomplete, bring that to a majority.
+/// 2. Read the rows from a majority, and decide.
+/// 3. To write, replace the register by the write, if it is unchanged. Otherwise only read it
+///    again. If another write has come in between, begin anew.
+/// 4. Bring the write to a majority.
+///
+/// Invariant: a majority has each write before the next one is chosen, and a later write has later
+/// timestamps. So the rows that step 3 confirms are the result of all chosen writes.
+final class SerialOperation {
+    private static final int MAX_PAUSE_DOUBLINGS = 5;
+
+    /// Gets the rows, and the timestamp for a write.
+    @FunctionalInterface
+    interface Decider {
+        /// Nothing for a read, or for a condition that does not hold.
+        List<RowWrite> decide(LiveRow statics, List<LiveRow> rows, long timestamp);
+    }
+
+    /// The levels of the rounds on the register and of the write, and what a timeout calls this.
+    record Levels(Level serial, Level commit, StoreOutcome.Step step) {}
+
+    final TableEntry registers;
+    final Bytes key;
+    private final TableRequests requests;
+    private final RowQuery.Partition query;
+    private final int maxRows;
+    private final Decider decider;
+    private final Levels levels;
+    private final Consumer<StoreOutcome> done;
+    private final long deadlineNanos;
+    private SerialQueues.Queue queue = new SerialQueues.Queue();
+    private Runnable release = () -> {};
+    private int attempts;
+
+    SerialOperation(TableRequests requests, TableEntry registers, RowQuery.Partition query, int maxRows, Decider decider, Levels levels, Consumer<StoreOutcome> done) {
+        this.requests = requests;
+        this.registers = registers;
+        this.query = query;
+        this.maxRows = maxRows;
+        this.decider = decider;
+        this.levels = levels;
+        this.done = done;
+        key = RowWrite.headOf(query.partitionKey());
+        deadlineNanos = requests.deadlineNanos();
+    }
+
+    /// An operation that `followsAtOnce` on another guesses that the register is still the same.
+    void start(SerialQueues.Queue itsQueue, boolean followsAtOnce, Runnable itsRelease) {
+        queue = itsQueue;
+        release = itsRelease;
+        if (requests.isPast(deadlineNanos)) giveUp();
+        else if (followsAtOnce && !queue.completed.equals(Register.NONE)) readRows(queue.completed);
+        else readRegister(this::completePending);
+    }
+
+    private void readRegister(Consumer<Register> then) {
+        requests.read(registers, key, Requests.get(key), levels.serial, found -> then.accept(Register.of(found.rows())), this::fail);
+    }
+
+    private void completePending(Register register) {
+        if (register.pending().isEmpty() || register.timestamp() == queue.completed.timestamp()) {
+            queue.completed = register;
+            readRows(register);
+            return;
+        }
+        new RowWriter(requests).complete(register.pending(), Level.QUORUM, outcome -> {
+            if (!(outcome instanceof StoreOutcome.Done)) {
+                fail(outcome);
+                return;
+            }
+            queue.completed = register;
+            readRows(register);
+        });
+    }
+
+    private void readRows(Register register) {
+        List<LiveRow> rows = new ArrayList<>();
+        LiveRow[] statics = {LiveRow.NONE};
+        RowAssembler assembler = new RowAssembler(query.table().clustered(), requests.nowSeconds(), (_, itsStatics, row) -> {
+            statics[0] = itsStatics;
+            if (row != null) rows.add(row);
+            return rows.size() < maxRows ? RowVisitor.Next.ROW : RowVisitor.Next.STOP;
+        });
+        new PartitionRead(requests, query, Level.QUORUM, maxRows, assembler, outcome -> {
+            if (outcome instanceof StoreOutcome.Done) decide(register, statics[0], rows, assembler.newestTimestamp());
+            else fail(outcome);
+        }).start();
+    }
+
+    /// The clock has only milliseconds, so the write also follows the plain writes that it has
+    /// seen. It leaves room for the deletion of a collection, one microsecond earlier.
+    private void decide(Register register, LiveRow statics, List<LiveRow> rows, long newestSeen) {
+        long timestamp = Math.max(1000 * requests.node().loop().wallMillis(), Math.max(register.timestamp(), newestSeen) + 2);
+        List<RowWrite> writes = decider.decide(statics, rows, timestamp);
+        if (writes.isEmpty()) confirm(register);
+        else propose(register, new RowWrite.Stored(timestamp, writes));
+    }
+
+    private void confirm(Register register) {
+        readRegister(now -> {
+            if (now.timestamp() == register.timestamp()) finish(StoreOutcome.DONE);
+            else beginAnew(now);
+        });
+    }
+
+    private void propose(Register register, RowWrite.Stored write) {
+        Bytes value = write.encode();
+        StoreOutcome refusal = value.length() > RequestLimits.MAX_VALUE_BYTES ? RowWrite.tooLong("Conditional update", value, RequestLimits.MAX_VALUE_BYTES) : RowWrite.refusal(write.writes());
+        if (refusal == null) refusal = new RowWriter(requests).shortage(write.writes(), levels.commit);
+        if (refusal != null) finish(refusal);
+        else if (requests.isPast(deadlineNanos)) giveUp();
+        else requests.submit(registers, key, register.replaceBy(key, value, Expiry.NONE), levels.serial, StoreOutcome.Step.CAS, answer -> proposed(register, write, answer), this::fail);
+    }
+
+    private void proposed(Register before, RowWrite.Stored write, Outcome.Done answer) {
+        if (!(answer.result() instanceof Result.ConditionFailed failed)) {
+            commit(new Register(write.time(), write.writes(), answer.stamp()));
+            return;
+        }
+        Register now = Register.of(failed.actual());
+        if (now.timestamp() == before.timestamp()) propose(now, write);
+        else beginAnew(now);
+    }
+
+    private void commit(Register chosen) {
+        Level level = switch (levels.commit) {
+            case ALL, EACH_QUORUM -> levels.commit;
+            case TWO, THREE -> levels.commit.ordinal() - Level.ANY.ordinal() > registers.policy().replicas() / 2 ? levels.commit : Level.QUORUM;
+            case ANY, ONE, LOCAL_ONE, QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL -> Level.QUORUM;
+        };
+        new RowWriter(requests).write(chosen.pending(), level, StoreOutcome.Step.SIMPLE, outcome -> {
+            if (outcome instanceof StoreOutcome.Done) queue.completed = chosen;
+            finish(outcome instanceof StoreOutcome.Done ? outcome : RowWriter.uncertain(outcome, levels.commit, StoreOutcome.Step.SIMPLE));
+        });
+    }
+
+    /// After the first time it pauses at random, or gateways could keep overtaking each other.
+    private void beginAnew(Register now) {
+        if (requests.isPast(deadlineNanos)) {
+            giveUp();
+        } else if (attempts++ == 0) {
+            completePending(now);
+        } else {
+            long millis = Math.floorMod(requests.node().loop().randomLong(), 1L << Math.min(attempts, MAX_PAUSE_DOUBLINGS));
+            requests.after(Duration.ofMillis(millis), () -> readRegister(this::completePending));
+        }
+    }
+
+    private void giveUp() {
+        finish(new StoreOutcome.Timeout(levels.serial, 0, registers.policy().replicas() / 2 + 1, levels.step, "too many conditional writes compete for the partition"));
+    }
+
+    private void fail(StoreOutcome failure) {
+        if (failure instanceof StoreOutcome.Timeout) finish(RowWriter.uncertain(failure, levels.serial, levels.step));
+        else if (failure instanceof StoreOutcome.Unavailable few) finish(new StoreOutcome.Unavailable(levels.serial, few.required(), few.alive()));
+        else finish(failure);
+    }
+
+    void refuse(StoreOutcome why) {
+        done.accept(why);
+    }
+
+    private void finish(StoreOutcome outcome) {
+        release.run();
+        done.accept(outcome);
+    }
+}

@@ -1,0 +1,92 @@
+package io.capstan.cql.store;
+
+/// Sends single requests to tables by name, at CQL's levels, and says in CQL's terms why one failed.
+/// A request for which too few replicas are alive is not sent.
+record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
+    /// How long one request may take; then it is a timeout.
+    static final Duration DEADLINE = Duration.ofSeconds(5);
+
+    private static final Duration CATALOG_POLL = Duration.ofMillis(10);
+    private static final List<Consistency> EVENTUAL = List.of(Consistency.EVENTUAL);
+    private static final List<Consistency> LINEARIZABLE = List.of(Consistency.LINEARIZABLE);
+
+    /// Finds the table. If this node's catalog lacks it, the cluster is asked whether it exists.
+    void withTable(String name, Consumer<TableEntry> found, Consumer<StoreOutcome> failed) {
+        Optional<TableEntry> known = node.view().table(name);
+        if (known.isPresent()) {
+            found.accept(known.get());
+            return;
+        }
+        cluster.get(TableId.SYSTEM, Consistency.LINEARIZABLE, CatalogKeys.table(name), outcome -> {
+            if (!(outcome instanceof Outcome.Done done)) failed.accept(unknownHere(name));
+            else if (rowsOf(done).rows().isEmpty()) failed.accept(new StoreOutcome.TableMissing(name));
+            else awaitTable(name, deadlineNanos(), found, failed);
+        });
+    }
+
+    private void awaitTable(String name, long untilNanos, Consumer<TableEntry> found, Consumer<StoreOutcome> failed) {
+        Optional<TableEntry> known = node.view().table(name);
+        if (known.isPresent()) found.accept(known.get());
+        else if (isPast(untilNanos)) failed.accept(unknownHere(name));
+        else after(CATALOG_POLL, () -> awaitTable(name, untilNanos, found, failed));
+    }
+
+    private static StoreOutcome unknownHere(String name) {
+        return new StoreOutcome.Overloaded("this node does not know table " + name + " yet; retry, or use another node");
+    }
+
+    /// `key`: one in the first shard that the query reads.
+    void read(TableEntry table, Bytes key, Query query, Level level, Consumer<Result.Rows> found, Consumer<StoreOutcome> failed) {
+        submit(table, key, query, level, StoreOutcome.Step.READ, done -> found.accept(rowsOf(done)), failed);
+    }
+
+    void submit(TableEntry table, Bytes key, Operation operation, Level level, StoreOutcome.Step step, Consumer<Outcome.Done> succeeded, Consumer<StoreOutcome> failed) {
+        StoreOutcome shortage = replicas.shortage(table, key, level);
+        if (shortage != null) {
+            failed.accept(shortage);
+            return;
+        }
+        ClientRequest request = new ClientRequest(table.id(), ShardId.NONE, level.isSerial() ? LINEARIZABLE : EVENTUAL, replicas.count(table, key, level), operation, TraceContext.NONE, DEADLINE);
+        cluster.submit(request, outcome -> {
+            if (outcome instanceof Outcome.Done done) succeeded.accept(done);
+            else failed.accept(failure(table, key, level, step, outcome));
+        });
+    }
+
+    private StoreOutcome failure(TableEntry table, Bytes key, Level level, StoreOutcome.Step step, Outcome outcome) {
+        int required = replicas.required(table, key, level);
+        int answered = Math.clamp(replicas.alive(table, key, level).size(), 0, Math.max(0, required - 1));
+        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
+            return new StoreOutcome.Timeout(level, answered, required, step, outcome instanceof Outcome.Unknown(String why) ? why : outcome.toString());
+        return switch (code) {
+            case UNKNOWN_TABLE -> new StoreOutcome.TableMissing(table.name());
+            case KEY_TOO_LARGE, VALUE_TOO_LARGE, VALUE_FULL, TOO_MANY_PARTS, MALFORMED, BELOW_FLOOR -> new StoreOutcome.Invalid(message);
+            case NO_QUORUM, NO_LEADER, NO_ANSWER, LEVEL_UNAVAILABLE, CONTEXT_AHEAD ->
+                    step == StoreOutcome.Step.READ && replicas.shortage(table, key, level) == null
+                            ? new StoreOutcome.Timeout(level, answered, required, step, message)
+                            : new StoreOutcome.Unavailable(level, required, answered);
+            case FORGOTTEN, EXPIRED -> new StoreOutcome.Timeout(level, answered, required, step, message);
+            default -> new StoreOutcome.Overloaded(message);
+        };
+    }
+
+    static Result.Rows rowsOf(Outcome.Done done) {
+        return (Result.Rows) done.result();
+    }
+
+    long deadlineNanos() {
+        return node.loop().monotonicNanos() + DEADLINE.toNanos();
+    }
+
+    boolean isPast(long nanos) {
+        return node.loop().monotonicNanos() - nanos >= 0;
+    }
+
+    void after(Duration delay, Runnable task) {
+        var _ = node.loop().schedule(delay, task);
+    }
+
+    long nowSeconds() {
+        return node.loop().wallMillis() / 1000;
+    }
+}

@@ -1,0 +1,70 @@
+package io.capstan.cql.store;
+
+/// Reads the partitions in a range of tokens, page by page.
+final class TokenRead {
+    private final TableRequests requests;
+    private final RowQuery.Tokens query;
+    private final Level level;
+    private final RowAssembler rows;
+    private final Consumer<StoreOutcome> done;
+    private final KeyRange keys;
+    private int limit;
+
+    TokenRead(TableRequests requests, RowQuery.Tokens query, Level level, int expectedRows, RowAssembler rows, Consumer<StoreOutcome> done) {
+        this.requests = requests;
+        this.query = query;
+        this.level = level;
+        this.rows = rows;
+        this.done = done;
+        keys = query.keys();
+        limit = Math.clamp(expectedRows, 1, Query.MAX_ROWS);
+    }
+
+    void start() {
+        RowQuery.Position after = query.after();
+        if (query.first() > query.last()) {
+            done.accept(StoreOutcome.DONE);
+        } else if (after == null) {
+            scanFrom(keys.from());
+        } else {
+            Bytes head = RowWrite.headOf(after.partitionKey());
+            if (after.clustering() == null || !keys.contains(head)) scanFrom(head.prefixEnd());
+            else finishPartition(after, head);
+        }
+    }
+
+    /// A scan that began within a partition would not have its head.
+    private void finishPartition(RowQuery.Position after, Bytes head) {
+        var rest = new RowQuery.Partition(query.table(), after.partitionKey(), List.of(Slice.ALL), false, after.clustering());
+        new PartitionRead(requests, rest, level, limit, rows, outcome -> {
+            if (outcome instanceof StoreOutcome.Done && !rows.isStopped()) scanFrom(head.prefixEnd());
+            else done.accept(outcome);
+        }).start();
+    }
+
+    private void scanFrom(Bytes from) {
+        Bytes first = from.compareTo(keys.from()) < 0 ? keys.from() : from;
+        requests.withTable(query.table().name(), table -> fetch(table, first, Bytes.EMPTY), done);
+    }
+
+    private void fetch(TableEntry table, Bytes from, Bytes after) {
+        if (!keys.contains(from)) {
+            finish();
+            return;
+        }
+        requests.read(table, after.isEmpty() ? from : after, new Query.Scan(from, keys.until(), limit, after), level, page -> {
+            page.rows().forEach(rows::add);
+            Bytes last = page.continuation();
+            boolean skipsPartition = !rows.wantsRows() && last.startsWith(rows.head());
+            if (!skipsPartition) limit = PartitionRead.larger(limit);
+            if (rows.isStopped() || last.isEmpty()) finish();
+            else if (skipsPartition) fetch(table, rows.head().prefixEnd(), Bytes.EMPTY);
+            else fetch(table, from, last);
+        }, done);
+    }
+
+    private void finish() {
+        rows.endPartition();
+        done.accept(StoreOutcome.DONE);
+    }
+}
