@@ -55,6 +55,7 @@ public final class RequestLimits {
                             "only coordinators send merges; send a put instead");
             case Query.Get(List<Bytes> keys) -> get(keys);
             case Query.Scan scan -> scan(scan);
+case Query.Slice slice -> slice(slice);
             case FeedPoll poll -> poll.refusal();
             case Command.Program program -> program.call().refusal(0);
             case Query.Program program -> program.call().refusal(program.waitMillis());
@@ -182,7 +183,17 @@ public final class RequestLimits {
         return counts.refusal();
     }
 
-    private static Optional<Outcome.Refused> digest(Query.Digest digest) {
+    private static Optional<Outcome.Refused> slice(Query.Slice slice) {
+if (slice.isEmpty() || !CellKeys.isKey(slice.head()) || !CellKeys.isHead(slice.head()))
+return refusedAsEmpty("the slice names no partition or no rows; name both");
+SizeCheck counts = new SizeCheck();
+counts.checkKey(slice.head());
+counts.checkKeyLength(slice.from());
+counts.checkKeyLength(slice.until());
+return counts.refusal();
+}
+
+private static Optional<Outcome.Refused> digest(Query.Digest digest) {
         if (digest.limit() < 1)
             return refusedAsEmpty(
                     "the limit of a digest must be at least 1, not " + digest.limit());

@@ -116,7 +116,8 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
-        ProgramCall call = ProgramCall.of(request.operation());
+        if (request.operation() instanceof Query.Slice && !RequestValidator.hasCells(slot.policy())) return RequestValidator.NO_CELLS;
+ProgramCall call = ProgramCall.of(request.operation());
         if (call != null) {
             Optional<Outcome.Refused> unfit =
                     ProgramValidator.refusal(

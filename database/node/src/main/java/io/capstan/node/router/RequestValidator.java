@@ -31,7 +31,13 @@ import java.util.Optional;
 /// Checks a client's request before it is routed. Refuses what is too large, what only nodes may
 /// write, and what the table cannot answer at the requested level. Never weakens a request.
 public final class RequestValidator {
-    private RequestValidator() {}
+    public static final Outcome.Refused NO_CELLS = new Outcome.Refused(ErrorCode.MALFORMED, "only a table with conflict=cells has slices; scan this one");
+
+private RequestValidator() {}
+
+public static boolean hasCells(TablePolicy policy) {
+return policy.quorum().isPresent() && policy.quorum().get().conflict() == ConflictRule.CELLS;
+}
 
     /// Why the request is refused; empty if it is valid, or if this node does not know the table
     /// yet (the router then finds it out).
@@ -59,7 +65,11 @@ public final class RequestValidator {
             Optional<Outcome.Refused> tooEarly = ProgramValidator.versionRefusal(catalog);
             if (tooEarly.isPresent()) return tooEarly;
         }
-        if (request.operation() instanceof FeedPoll poll)
+        if (request.operation() instanceof Query.Slice) {
+Optional<Outcome.Refused> tooEarly = catalog.versionRefusal(Feature.CELLS, "a slice");
+if (tooEarly.isPresent()) return tooEarly;
+}
+if (request.operation() instanceof FeedPoll poll)
             return pollRefusal(request, poll, catalog);
         Optional<Outcome.Refused> miscounted =
                 catalog.table(request.table())

@@ -51,7 +51,8 @@ sealed interface RouteResolution {
         return switch (request.operation()) {
             case Query.Scan scan -> resolveScan(scan, request, shards, catalog);
             case FeedPoll poll -> resolveRoutingKey(poll.range().from(), request, catalog);
-            case Query.Program program ->
+            case Query.Slice slice -> resolveRoutingKey(slice.head(), request, catalog);
+case Query.Program program ->
                     resolveRoutingKey(program.call().keys().from(), request, catalog);
             case Command.Program program ->
                     resolveRoutingKey(program.call().keys().from(), request, catalog);

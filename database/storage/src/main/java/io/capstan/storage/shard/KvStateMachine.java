@@ -75,7 +75,7 @@ public final class KvStateMachine implements StateMachine {
             case Query.Get get -> get(get, state);
             case Query.Scan scan -> scan(scan, state);
             case Query.Digest digest -> new RowDigest(partitioning, digest).of(state);
-            case Query.Program _, TransactionQuery _, FeedPoll _ ->
+            case Query.Program _, Query.Slice _, TransactionQuery _, FeedPoll _ ->
                     throw Invariant.violation("%s is not a plain read", query);
         };
     }

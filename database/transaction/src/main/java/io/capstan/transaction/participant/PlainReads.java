@@ -93,7 +93,8 @@ final class PlainReads {
         return switch (query) {
             case Query.Get get -> prepared.writerOf(get.keys(), time);
             case Query.Scan scan -> prepared.writerIn(scan.from(), scan.until(), time);
-            case Query.Program(ProgramCall call, int _) ->
+            case Query.Slice _ -> throw Invariant.violation("the node refuses slices here");
+case Query.Program(ProgramCall call, int _) ->
                     prepared.writerIn(call.keys().from(), call.keys().until(), time);
             case Query.Digest _, TransactionQuery _, FeedPoll _ ->
                     prepared.writerIn(Bytes.EMPTY, Bytes.EMPTY, time);

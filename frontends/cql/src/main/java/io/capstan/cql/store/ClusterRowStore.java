@@ -80,6 +80,8 @@ public final class ClusterRowStore implements RowStore {
         }
         RowAssembler rows = new RowAssembler(query.table().clustered(), requests.nowSeconds(), visitor);
         switch (query) {
+case RowQuery.Tokens tokens when tokens.first() > tokens.last() -> done.accept(StoreOutcome.DONE);
+case RowQuery.Indexed indexed when indexed.range().first() > indexed.range().last() -> done.accept(StoreOutcome.DONE);
             case RowQuery.Partition partition -> new PartitionRead(requests, partition, level, expectedRows, rows, done).start();
             case RowQuery.Tokens tokens -> new TokenRead(requests, tokens, level, expectedRows, rows, done).start();
             case RowQuery.Indexed indexed -> new IndexRead(requests, indexed, level, expectedRows, rows, done).start();

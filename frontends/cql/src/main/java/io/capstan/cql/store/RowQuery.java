@@ -19,9 +19,9 @@ public sealed interface RowQuery {
 
     /// The partitions with tokens from `first` to `last`, both included, in their order.
     record Tokens(StoredTable table, long first, long last, @Nullable Position after) implements RowQuery {
-/// Their stored keys; none if the range is empty.
+/// Their stored keys; the range must not be empty.
 KeyRange keys() {
-return new KeyRange(CellKeys.before(first), first > last ? CellKeys.before(first) : CellKeys.before(last).prefixEnd());
+return new KeyRange(CellKeys.before(first),  CellKeys.before(last).prefixEnd());
 }
 }
 

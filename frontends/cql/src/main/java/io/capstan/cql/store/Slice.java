@@ -18,6 +18,6 @@ public record Slice(Bytes from, Bytes until) {
     }
 
     boolean isEmpty() {
-        return !until.isEmpty() && from.compareTo(until) >= 0;
+        return !until.isEmpty() && (from.compareTo(until) >= 0 || (until.length() == 1 && until.at(0) == 0));
     }
 }

@@ -22,9 +22,7 @@ final class TokenRead {
 
     void start() {
         RowQuery.Position after = query.after();
-        if (query.first() > query.last()) {
-            done.accept(StoreOutcome.DONE);
-        } else if (after == null) {
+        if (after == null) {
             scanFrom(keys.from());
         } else {
             Bytes head = RowWrite.headOf(after.partitionKey());
