@@ -99,8 +99,9 @@ public final class Requests {
             case Query.Get get -> keyBytes(get.keys());
             case Query.Scan scan ->
                     scan.from().length() + scan.until().length() + scan.after().length();
-            case Query.Slice slice -> slice.head().length() + slice.from().length() + slice.until().length();
-case Query.Digest digest -> digest.after().length();
+            case Query.Slice slice ->
+                    slice.head().length() + slice.from().length() + slice.until().length();
+            case Query.Digest digest -> digest.after().length();
             case Command.Program program -> program.call().bytes();
             case Query.Program program -> program.call().bytes();
             case FeedPoll unused -> 0;

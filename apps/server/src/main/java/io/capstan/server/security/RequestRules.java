@@ -152,7 +152,7 @@ final class RequestRules {
         switch (query) {
             case Query.Get get -> get.keys().forEach(key -> require(READ, table, key));
             case Query.Scan scan -> requireRange(table, scan.from(), scan.until());
-case Query.Slice slice -> requireRange(table, slice.head(), slice.head().prefixEnd());
+            case Query.Slice slice -> requireRange(table, slice.head(), slice.head().prefixEnd());
             case Query.Program(ProgramCall call, int _) ->
                     requireRange(table, call.keys().from(), call.keys().until());
             case FeedPoll poll -> follow(table, poll.keys());

@@ -89,7 +89,8 @@ public record Cell(
     /// Whether this deletes all rows that the deletion `other` does.
     boolean includesRangeOf(Cell other) {
         return element.compareTo(other.element) <= 0
-                && (value.isEmpty() || (!other.value.isEmpty() && other.value.compareTo(value) <= 0));
+                && (value.isEmpty()
+                        || (!other.value.isEmpty() && other.value.compareTo(value) <= 0));
     }
 
     /// The order within a row. Of cells that are equal in it, one wins ([#beats]).

@@ -1,5 +1,18 @@
 package io.capstan.core.cell;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.Dot;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.RowVersion;
+import io.capstan.core.version.VersionedRow;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
 /// Cells as the versions of a row. Each write is a version, and keeps those of its cells that no
 /// other write has replaced. So the parts that name, count, compare and forget versions treat these
 /// rows like any others.
@@ -39,7 +52,10 @@ public final class CellRows {
         List<RowVersion> versions = row.versions();
         HybridTime newest = HybridTime.ZERO;
         for (RowVersion version : versions) newest = HybridTime.max(newest, version.stamp());
-        Bytes value = versions.size() == 1 ? versions.get(0).value().orElseThrow() : cellsOf(row).encode();
+        Bytes value =
+                versions.size() == 1
+                        ? versions.get(0).value().orElseThrow()
+                        : cellsOf(row).encode();
         return new Row(row.key(), value, newest);
     }
 
@@ -118,14 +134,16 @@ public final class CellRows {
             int of = 0;
             for (int i = 0; i < parts.size(); i++) {
                 Cell range = parts.get(i).deletionOfRow(clustering);
-                if (range == null || (latest != null && range.timestamp() <= latest.timestamp())) continue;
+                if (range == null || (latest != null && range.timestamp() <= latest.timestamp()))
+                    continue;
                 latest = range;
                 of = i;
             }
             if (latest == null) return row;
             Cells cells = cellsOf(row);
             if (cells.after(latest).equals(cells)) return row;
-            RowVersion deletion = withCells(versions.get(of), Cells.of(Cell.rowDeletion(latest.timestamp())));
+            RowVersion deletion =
+                    withCells(versions.get(of), Cells.of(Cell.rowDeletion(latest.timestamp())));
             return new VersionedRow(row.key(), merged(row.versions(), List.of(deletion)));
         }
     }

@@ -2,6 +2,7 @@ package io.capstan.core.cell;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -208,7 +209,14 @@ public final class Cells {
             }
             Cell.Kind kind = KINDS[flags & KIND_MASK];
             cells.add(
-                    new Cell(kind, column, element, in.bytes(), timestamp, ttlSeconds, expirySeconds));
+                    new Cell(
+                            kind,
+                            column,
+                            element,
+                            in.bytes(),
+                            timestamp,
+                            ttlSeconds,
+                            expirySeconds));
         }
         in.requireEnd();
         return new Cells(cells);

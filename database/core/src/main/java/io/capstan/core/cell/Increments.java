@@ -1,5 +1,12 @@
 package io.capstan.core.cell;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.id.ReplicaId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// Counters are collections with one total for each start of each replica. A replica adds an
 /// increment to its own total, which then travels like any value.
 ///
@@ -33,7 +40,8 @@ public final class Increments {
         return Cells.of(resolved);
     }
 
-    private static Cell total(Cell increment, @Nullable Cell before, Bytes element, boolean isRepeated) {
+    private static Cell total(
+            Cell increment, @Nullable Cell before, Bytes element, boolean isRepeated) {
         long sum = isRepeated ? 0 : increment.value().longAt(0);
         long timestamp = increment.timestamp();
         if (before != null) {

@@ -11,7 +11,7 @@ final class ConflictText {
             case LWW -> "last writer wins";
             case SIBLINGS -> "siblings";
             case CRDT -> "CRDTs";
-case CELLS -> "merged by cell";
+            case CELLS -> "merged by cell";
         };
     }
 
@@ -21,7 +21,7 @@ case CELLS -> "merged by cell";
             case LWW -> "; of two concurrent writes to one row one is LOST";
             case SIBLINGS -> "; concurrent writes to one row are both kept";
             case CRDT -> "; concurrent updates of one row are merged, a register keeps the later";
-case CELLS -> "; of two concurrent writes to one cell one is LOST";
+            case CELLS -> "; of two concurrent writes to one cell one is LOST";
         };
     }
 }

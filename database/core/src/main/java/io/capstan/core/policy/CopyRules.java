@@ -43,8 +43,10 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
             case SIBLINGS ->
                     Optional.of(
                             "this change needs a copy of the table, which would drop its siblings and what their writers had seen");
-            case CELLS -> Optional.of("this change needs a copy of the table, which would drop the timestamps of its cells");
-case CRDT ->
+            case CELLS ->
+                    Optional.of(
+                            "this change needs a copy of the table, which would drop the timestamps of its cells");
+            case CRDT ->
                     Optional.of(
                             "this change needs a copy of the table, which would drop the state with which its CRDTs merge");
         };

@@ -33,7 +33,7 @@ public enum OperationKind {
             case CommitRequest unused -> COMMIT;
             case TransactionCommand unused -> COMMIT;
             case Query.Scan unused -> SCAN;
-case Query.Slice unused -> SCAN;
+            case Query.Slice unused -> SCAN;
             case Query.Digest unused -> DIGEST;
             case FeedPoll unused -> FEED;
             case AdminOperation unused -> ADMINISTER;

@@ -3,13 +3,20 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 
 /// A read of a shard's state. Answers are bounded in rows and bytes; a continuation leads to the
 /// rest.
 public sealed interface Query extends Operation
-        permits Query.Get, Query.Scan, Query.Slice, Query.Digest, Query.Program, TransactionQuery, FeedPoll {
+        permits Query.Get,
+                Query.Scan,
+                Query.Slice,
+                Query.Digest,
+                Query.Program,
+                TransactionQuery,
+                FeedPoll {
     /// The most rows in one answer.
     int MAX_ROWS = 4096;
 
@@ -38,32 +45,34 @@ public sealed interface Query extends Operation
         }
     }
 
-    /// Reads one partition of a table with `conflict=cells`: its `head` row, and at most `limit` rows
-/// whose clustering keys are from `from` until before `until` (empty: no bound). The continuation
-/// is the key of the last row that was read.
-@Internal
-record Slice(Bytes head, Bytes from, Bytes until, int limit, boolean descending) implements Query {
-/// The keys of the rows, without the head.
-public KeyRange keys() {
-return new KeyRange(head.concat(first()), until.isEmpty() ? head.prefixEnd() : head.concat(until));
-}
+    /// Reads one partition of a table with `conflict=cells`: its `head` row, and at most `limit`
+    /// rows whose clustering keys are from `from` until before `until` (empty: no bound). The
+    /// continuation is the key of the last row that was read.
+    @Internal
+    record Slice(Bytes head, Bytes from, Bytes until, int limit, boolean descending)
+            implements Query {
+        /// The keys of the rows, without the head.
+        public KeyRange keys() {
+            return new KeyRange(
+                    head.concat(first()), until.isEmpty() ? head.prefixEnd() : head.concat(until));
+        }
 
-private Bytes first() {
-return from.isEmpty() ? Bytes.wrap(new byte[1]) : from;
-}
+        private Bytes first() {
+            return from.isEmpty() ? Bytes.wrap(new byte[1]) : from;
+        }
 
-boolean isEmpty() {
-return limit < 1 || (!until.isEmpty() && first().compareTo(until) >= 0);
-}
+        boolean isEmpty() {
+            return limit < 1 || (!until.isEmpty() && first().compareTo(until) >= 0);
+        }
 
-/// The order of the keys in the answer.
-public int compare(Bytes one, Bytes other) {
-boolean isReversed = descending && !one.equals(head) && !other.equals(head);
-return isReversed ? other.compareTo(one) : one.compareTo(other);
-}
-}
+        /// The order of the keys in the answer.
+        public int compare(Bytes one, Bytes other) {
+            boolean isReversed = descending && !one.equals(head) && !other.equals(head);
+            return isReversed ? other.compareTo(one) : one.compareTo(other);
+        }
+    }
 
-/// Computes a digest of the rows that `replica` itself holds as of the time `at`: at most
+    /// Computes a digest of the rows that `replica` itself holds as of the time `at`: at most
     /// `limit` rows, in the order of their routing keys, after the routing key `after` (empty: from
     /// the first). The request names the shard; its consistency level is ignored.
     ///

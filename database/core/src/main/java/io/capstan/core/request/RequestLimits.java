@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellKeys;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
@@ -55,7 +56,7 @@ public final class RequestLimits {
                             "only coordinators send merges; send a put instead");
             case Query.Get(List<Bytes> keys) -> get(keys);
             case Query.Scan scan -> scan(scan);
-case Query.Slice slice -> slice(slice);
+            case Query.Slice slice -> slice(slice);
             case FeedPoll poll -> poll.refusal();
             case Command.Program program -> program.call().refusal(0);
             case Query.Program program -> program.call().refusal(program.waitMillis());
@@ -184,16 +185,16 @@ case Query.Slice slice -> slice(slice);
     }
 
     private static Optional<Outcome.Refused> slice(Query.Slice slice) {
-if (slice.isEmpty() || !CellKeys.isKey(slice.head()) || !CellKeys.isHead(slice.head()))
-return refusedAsEmpty("the slice names no partition or no rows; name both");
-SizeCheck counts = new SizeCheck();
-counts.checkKey(slice.head());
-counts.checkKeyLength(slice.from());
-counts.checkKeyLength(slice.until());
-return counts.refusal();
-}
+        if (slice.isEmpty() || !CellKeys.isKey(slice.head()) || !CellKeys.isHead(slice.head()))
+            return refusedAsEmpty("the slice names no partition or no rows; name both");
+        SizeCheck counts = new SizeCheck();
+        counts.checkKey(slice.head());
+        counts.checkKeyLength(slice.from());
+        counts.checkKeyLength(slice.until());
+        return counts.refusal();
+    }
 
-private static Optional<Outcome.Refused> digest(Query.Digest digest) {
+    private static Optional<Outcome.Refused> digest(Query.Digest digest) {
         if (digest.limit() < 1)
             return refusedAsEmpty(
                     "the limit of a digest must be at least 1, not " + digest.limit());

@@ -1,6 +1,7 @@
 package io.capstan.core.version;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.time.Dot;
 import java.util.ArrayList;
 import java.util.List;

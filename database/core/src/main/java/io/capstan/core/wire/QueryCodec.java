@@ -15,7 +15,7 @@ public enum QueryCodec implements Codec<Query> {
     private static final int TRANSACTION = 4;
     private static final int FEED = 5;
     private static final int PROGRAM = 6;
-private static final int SLICE = 7;
+    private static final int SLICE = 7;
 
     @Override
     public void write(Query value, WireWriter out) {
@@ -37,8 +37,14 @@ private static final int SLICE = 7;
                             .bytes(scan.until())
                             .varint(scan.limit())
                             .bytes(scan.after());
-            case Query.Slice slice -> out.u8(SLICE).bytes(slice.head()).bytes(slice.from()).bytes(slice.until()).varint(slice.limit()).bool(slice.descending());
-case Query.Digest digest -> {
+            case Query.Slice slice ->
+                    out.u8(SLICE)
+                            .bytes(slice.head())
+                            .bytes(slice.from())
+                            .bytes(slice.until())
+                            .varint(slice.limit())
+                            .bool(slice.descending());
+            case Query.Digest digest -> {
                 out.u8(DIGEST).i64(digest.replica().value());
                 HybridTimeCodec.INSTANCE.write(digest.at(), out);
                 out.bytes(digest.after()).varint(digest.limit());
@@ -52,8 +58,10 @@ case Query.Digest digest -> {
         return switch (kind) {
             case GET -> new Query.Get(ListCodec.read(in, BytesCodec.INSTANCE));
             case SCAN -> new Query.Scan(in.bytes(), in.bytes(), in.varintAsInt(), in.bytes());
-            case SLICE -> new Query.Slice(in.bytes(), in.bytes(), in.bytes(), in.varintAsInt(), in.bool());
-case DIGEST ->
+            case SLICE ->
+                    new Query.Slice(
+                            in.bytes(), in.bytes(), in.bytes(), in.varintAsInt(), in.bool());
+            case DIGEST ->
                     new Query.Digest(
                             new ReplicaId(in.i64()),
                             HybridTimeCodec.INSTANCE.read(in),

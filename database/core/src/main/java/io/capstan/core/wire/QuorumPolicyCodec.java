@@ -12,7 +12,7 @@ enum QuorumPolicyCodec implements Codec<QuorumPolicy> {
     private static final int LWW = 1;
     private static final int SIBLINGS = 2;
     private static final int CRDT = 3;
-private static final int CELLS = 4;
+    private static final int CELLS = 4;
 
     private static final int CONDITIONAL = 1;
     private static final int SLOPPY = 2;
@@ -26,7 +26,7 @@ private static final int CELLS = 4;
                     case LWW -> LWW;
                     case SIBLINGS -> SIBLINGS;
                     case CRDT -> CRDT;
-case CELLS -> CELLS;
+                    case CELLS -> CELLS;
                 });
         out.varint(value.ttl().toMillis());
         out.u8((value.conditional() ? CONDITIONAL : 0) | (value.sloppy() ? SLOPPY : 0));
@@ -50,7 +50,7 @@ case CELLS -> CELLS;
             case LWW -> ConflictRule.LWW;
             case SIBLINGS -> ConflictRule.SIBLINGS;
             case CRDT -> ConflictRule.CRDT;
-case CELLS -> ConflictRule.CELLS;
+            case CELLS -> ConflictRule.CELLS;
             default -> throw new MalformedDataException("unknown conflict rule: " + kind);
         };
     }

@@ -10,6 +10,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.wire.Envelope;
@@ -24,6 +25,7 @@ import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.WaitingRequests;
 import io.capstan.node.router.CopyGate;
 import io.capstan.node.router.ProgramValidator;
+import io.capstan.node.router.RequestValidator;
 import io.capstan.node.router.TransactionValidator;
 import io.capstan.node.statistics.StatisticsCollector;
 import java.util.Optional;
@@ -116,8 +118,9 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
-        if (request.operation() instanceof Query.Slice && !RequestValidator.hasCells(slot.policy())) return RequestValidator.NO_CELLS;
-ProgramCall call = ProgramCall.of(request.operation());
+        if (request.operation() instanceof Query.Slice && !RequestValidator.hasCells(slot.policy()))
+            return RequestValidator.NO_CELLS;
+        ProgramCall call = ProgramCall.of(request.operation());
         if (call != null) {
             Optional<Outcome.Refused> unfit =
                     ProgramValidator.refusal(

@@ -64,7 +64,8 @@ final class ReplicaSelector {
         if (!catalog.has(shard, Trait.REQUEST_QUORUMS)) return false;
         QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
         return switch (request.operation()) {
-            case Query.Get _, Query.Scan _, Query.Slice _ -> sizes.readsLocally(request.replicaCount());
+            case Query.Get _, Query.Scan _, Query.Slice _ ->
+                    sizes.readsLocally(request.replicaCount());
             case Command.ConditionalWrite _ -> sizes.writesLocally(request.replicaCount());
             default -> false;
         };

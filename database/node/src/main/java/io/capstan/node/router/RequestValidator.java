@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedRules;
 import io.capstan.core.format.Feature;
@@ -31,13 +32,17 @@ import java.util.Optional;
 /// Checks a client's request before it is routed. Refuses what is too large, what only nodes may
 /// write, and what the table cannot answer at the requested level. Never weakens a request.
 public final class RequestValidator {
-    public static final Outcome.Refused NO_CELLS = new Outcome.Refused(ErrorCode.MALFORMED, "only a table with conflict=cells has slices; scan this one");
+    public static final Outcome.Refused NO_CELLS =
+            new Outcome.Refused(
+                    ErrorCode.MALFORMED,
+                    "only a table with conflict=cells has slices; scan this one");
 
-private RequestValidator() {}
+    private RequestValidator() {}
 
-public static boolean hasCells(TablePolicy policy) {
-return policy.quorum().isPresent() && policy.quorum().get().conflict() == ConflictRule.CELLS;
-}
+    public static boolean hasCells(TablePolicy policy) {
+        return policy.quorum().isPresent()
+                && policy.quorum().get().conflict() == ConflictRule.CELLS;
+    }
 
     /// Why the request is refused; empty if it is valid, or if this node does not know the table
     /// yet (the router then finds it out).
@@ -66,10 +71,10 @@ return policy.quorum().isPresent() && policy.quorum().get().conflict() == Confli
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof Query.Slice) {
-Optional<Outcome.Refused> tooEarly = catalog.versionRefusal(Feature.CELLS, "a slice");
-if (tooEarly.isPresent()) return tooEarly;
-}
-if (request.operation() instanceof FeedPoll poll)
+            Optional<Outcome.Refused> tooEarly = catalog.versionRefusal(Feature.CELLS, "a slice");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
+        if (request.operation() instanceof FeedPoll poll)
             return pollRefusal(request, poll, catalog);
         Optional<Outcome.Refused> miscounted =
                 catalog.table(request.table())

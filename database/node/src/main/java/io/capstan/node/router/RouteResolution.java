@@ -52,7 +52,7 @@ sealed interface RouteResolution {
             case Query.Scan scan -> resolveScan(scan, request, shards, catalog);
             case FeedPoll poll -> resolveRoutingKey(poll.range().from(), request, catalog);
             case Query.Slice slice -> resolveRoutingKey(slice.head(), request, catalog);
-case Query.Program program ->
+            case Query.Program program ->
                     resolveRoutingKey(program.call().keys().from(), request, catalog);
             case Command.Program program ->
                     resolveRoutingKey(program.call().keys().from(), request, catalog);

@@ -57,7 +57,8 @@ final class LoadMeter {
     private static boolean namesRows(Operation operation) {
         return operation instanceof Query.Get
                 || ProgramCall.of(operation) != null
-                || operation instanceof Query.Scan || operation instanceof Query.Slice
+                || operation instanceof Query.Scan
+                || operation instanceof Query.Slice
                 || operation instanceof TransactionQuery.Read
                 || operation instanceof Command.ConditionalWrite
                 || operation instanceof Command.EvaluatedWrite

@@ -63,7 +63,8 @@ final class RequestClasses {
         if (operation instanceof TransactionQuery.Read read) return read.lock().isEmpty();
         return operation instanceof Query.Get
                 || (operation instanceof Query.Program && !operation.isLongPoll())
-                || operation instanceof Query.Scan || operation instanceof Query.Slice
+                || operation instanceof Query.Scan
+                || operation instanceof Query.Slice
                 || operation instanceof CommitRequest
                 || (operation instanceof Command && !operation.isTransactional());
     }

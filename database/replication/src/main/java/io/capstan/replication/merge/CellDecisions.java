@@ -1,5 +1,24 @@
 package io.capstan.replication.merge;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellRows;
+import io.capstan.core.cell.Cells;
+import io.capstan.core.cell.Increments;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.VersionedRow;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /// Decides the writes to cells that depend on the coordinator's own rows: turns [Increments] into
 /// totals, and refuses to let a row grow beyond what one message can carry.
 ///
@@ -42,17 +61,22 @@ final class CellDecisions {
     }
 
     /// The write as it is sent; empty if the request was refused. `rowOf`: this replica's copy.
-    Optional<CellWrite> decide(Request request, Command.ConditionalWrite operation, Function<Bytes, @Nullable VersionedRow> rowOf) {
+    Optional<CellWrite> decide(
+            Request request,
+            Command.ConditionalWrite operation,
+            Function<Bytes, @Nullable VersionedRow> rowOf) {
         CellWrite write = CellWrite.of(operation);
         boolean counts = operation.mutations().stream().anyMatch(each -> !each.context().isEmpty());
         Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
         if (refused == null) refused = refusalOfSize(write, rowOf);
-        if (refused == null) return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
+        if (refused == null)
+            return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
         state.out.reply(request.id(), refused);
         return Optional.empty();
     }
 
-    private static Outcome.@Nullable Refused refusalOfSize(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
+    private static Outcome.@Nullable Refused refusalOfSize(
+            CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
         for (Map.Entry<Bytes, Cells> each : write.rows().entrySet()) {
             VersionedRow held = rowOf.apply(each.getKey());
             if (held == null || held.weight() <= MAX_ROW_BYTES / 2) continue;
@@ -61,7 +85,9 @@ final class CellDecisions {
             if (growth > 0 && held.weight() + growth > MAX_ROW_BYTES)
                 return new Outcome.Refused(
                         ErrorCode.VALUE_FULL,
-                        "a row would have more than " + MAX_ROW_BYTES + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
+                        "a row would have more than "
+                                + MAX_ROW_BYTES
+                                + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
         }
         return null;
     }
@@ -69,36 +95,60 @@ final class CellDecisions {
     private Outcome.@Nullable Refused refusalOfIncrements(Command.ConditionalWrite operation) {
         RequestTag tag = operation.tag();
         Bytes own = Increments.context(state.self);
-        if (!operation.mutations().stream().allMatch(each -> each.context().isEmpty() || each.context().equals(own)))
-            return new Outcome.Refused(ErrorCode.CONTEXT_AHEAD, "the increment names another replica than that of " + state.node + "; send it again when that replica is reachable");
+        if (!operation.mutations().stream()
+                .allMatch(each -> each.context().isEmpty() || each.context().equals(own)))
+            return new Outcome.Refused(
+                    ErrorCode.CONTEXT_AHEAD,
+                    "the increment names another replica than that of "
+                            + state.node
+                            + "; send it again when that replica is reachable");
         long margin = CLOCK_MARGIN * state.options.maxClockErrorMillis();
         if (log.writer().epoch() > 1 && tag.startTime().millis() <= state.startMillis() + margin)
-            return new Outcome.Refused(ErrorCode.CONTEXT_AHEAD, state.node + " has just restarted, and cannot tell whether it has counted the increment before; send a new one");
+            return new Outcome.Refused(
+                    ErrorCode.CONTEXT_AHEAD,
+                    state.node
+                            + " has just restarted, and cannot tell whether it has counted the increment before; send a new one");
         forgetExpired();
         Counted counted = byClient.get(tag.id().client());
-        if (!tag.expiry().isAfter(forgottenUntil) || (counted != null && tag.id().number() < counted.lowestAwaited))
-            return new Outcome.Refused(ErrorCode.FORGOTTEN, "the increment " + tag.id() + " is no longer awaited; read the counter");
-        if (remembered >= MAX_COUNTED && (counted == null || tag.lowestAwaited() <= counted.lowestAwaited))
-            return new Outcome.Refused(ErrorCode.OVERLOADED, remembered + " increments are open at " + state.node + "; retry later");
+        if (!tag.expiry().isAfter(forgottenUntil)
+                || (counted != null && tag.id().number() < counted.lowestAwaited))
+            return new Outcome.Refused(
+                    ErrorCode.FORGOTTEN,
+                    "the increment " + tag.id() + " is no longer awaited; read the counter");
+        if (remembered >= MAX_COUNTED
+                && (counted == null || tag.lowestAwaited() <= counted.lowestAwaited))
+            return new Outcome.Refused(
+                    ErrorCode.OVERLOADED,
+                    remembered + " increments are open at " + state.node + "; retry later");
         return null;
     }
 
     private void forgetExpired() {
-        while (!byClient.isEmpty() && state.now.hybrid().isAfter(byClient.firstEntry().getValue().expiry)) {
+        while (!byClient.isEmpty()
+                && state.now.hybrid().isAfter(byClient.firstEntry().getValue().expiry)) {
             Counted over = byClient.pollFirstEntry().getValue();
             forgottenUntil = HybridTime.max(forgottenUntil, over.expiry);
             remembered -= over.numbers.size();
         }
     }
 
-    private CellWrite withTotals(CellWrite write, RequestTag tag, Function<Bytes, @Nullable VersionedRow> rowOf) {
-        if (element.isEmpty()) element = Bytes.ofLong(state.random.nextLong() ^ state.now.hybrid().value());
+    private CellWrite withTotals(
+            CellWrite write, RequestTag tag, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        if (element.isEmpty())
+            element = Bytes.ofLong(state.random.nextLong() ^ state.now.hybrid().value());
         boolean isRepeated = !remember(tag);
         Map<Bytes, Cells> rows = new LinkedHashMap<>();
-        write.rows().forEach((key, cells) -> {
-            VersionedRow held = rowOf.apply(key);
-            rows.put(key, Increments.resolve(cells, held == null ? Cells.NONE : CellRows.cellsOf(held), element, isRepeated));
-        });
+        write.rows()
+                .forEach((key, cells) -> {
+                    VersionedRow held = rowOf.apply(key);
+                    rows.put(
+                            key,
+                            Increments.resolve(
+                                    cells,
+                                    held == null ? Cells.NONE : CellRows.cellsOf(held),
+                                    element,
+                                    isRepeated));
+                });
         return new CellWrite(rows);
     }
 
@@ -109,7 +159,8 @@ final class CellDecisions {
         byClient.putLast(tag.id().client(), counted);
         remembered -= counted.numbers.size();
         boolean isNew = counted.numbers.add(tag.id().number());
-        counted.lowestAwaited = Math.max(counted.lowestAwaited, Math.min(tag.lowestAwaited(), tag.id().number()));
+        counted.lowestAwaited =
+                Math.max(counted.lowestAwaited, Math.min(tag.lowestAwaited(), tag.id().number()));
         counted.numbers.headSet(counted.lowestAwaited).clear();
         counted.expiry = HybridTime.max(counted.expiry, tag.expiry());
         remembered += counted.numbers.size();

@@ -1,5 +1,21 @@
 package io.capstan.replication.merge;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cell;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.cell.CellRows;
+import io.capstan.core.cell.Cells;
+import io.capstan.core.cell.Increments;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.time.VectorClock;
+import io.capstan.core.version.VersionedRow;
+import io.capstan.core.wire.MalformedDataException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /// A client's write to a table with `conflict=cells`, checked and decoded. Only its own cells
 /// travel to the replicas.
 public record CellWrite(Map<Bytes, Cells> rows) {
@@ -9,7 +25,8 @@ public record CellWrite(Map<Bytes, Cells> rows) {
     /// Throws [MalformedDataException] if the operation is not made of valid cells.
     public static CellWrite of(Command.ConditionalWrite operation) {
         Map<Bytes, Cells> rows = new LinkedHashMap<>();
-        for (Mutation each : operation.mutations()) rows.merge(each.key(), cellsOf(each), Cells::merge);
+        for (Mutation each : operation.mutations())
+            rows.merge(each.key(), cellsOf(each), Cells::merge);
         return new CellWrite(rows);
     }
 
@@ -26,8 +43,8 @@ public record CellWrite(Map<Bytes, Cells> rows) {
         return cells;
     }
 
-    /// Whether the coordinator must look at its own rows first: for its totals, or because rows
-    /// can grow without end by such writes.
+    /// Whether the coordinator must look at its own rows first: for its totals, or because rows can
+    /// grow without end by such writes.
     public boolean needsRows() {
         for (Cells cells : rows.values()) if (mayGrow(cells)) return true;
         return false;
@@ -39,8 +56,11 @@ public record CellWrite(Map<Bytes, Cells> rows) {
         for (Cell cell : cells.all()) {
             if (cell.kind() == Cell.Kind.COLUMN_DELETION) replacedColumn = cell.column();
             if (cell.kind() == Cell.Kind.INCREMENT) return true;
-            boolean isPart = !cell.element().isEmpty() || (cell.kind() == Cell.Kind.RANGE_DELETION && !cell.value().isEmpty());
-            if (isPart && (cell.column() == Cell.ROW || cell.column() != replacedColumn)) return true;
+            boolean isPart =
+                    !cell.element().isEmpty()
+                            || (cell.kind() == Cell.Kind.RANGE_DELETION && !cell.value().isEmpty());
+            if (isPart && (cell.column() == Cell.ROW || cell.column() != replacedColumn))
+                return true;
             bytes += cell.element().length() + cell.value().length();
         }
         return bytes > LARGE_BYTES;
@@ -48,7 +68,13 @@ public record CellWrite(Map<Bytes, Cells> rows) {
 
     public List<VersionedRow> toRows(MutationHeader header) {
         List<VersionedRow> versions = new ArrayList<>(rows.size());
-        rows.forEach((key, cells) -> versions.add(new VersionedRow(key, CellRows.withCells(header.version(new Mutation.Delete(key), VectorClock.EMPTY), cells))));
+        rows.forEach((key, cells) ->
+                versions.add(
+                        new VersionedRow(
+                                key,
+                                CellRows.withCells(
+                                        header.version(new Mutation.Delete(key), VectorClock.EMPTY),
+                                        cells))));
         return versions;
     }
 }

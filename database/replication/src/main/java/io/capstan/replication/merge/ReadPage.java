@@ -71,19 +71,20 @@ public record ReadPage(List<VersionedRow> rows, Bytes continuation) {
     private record QueryOrder(Query query, Partitioning partitioning) {
         int compare(Bytes one, Bytes other) {
             if (query instanceof Query.Slice slice) return slice.compare(one, other);
-if (query instanceof Query.Get get)
+            if (query instanceof Query.Get get)
                 return Integer.compare(get.keys().indexOf(one), get.keys().indexOf(other));
             return one.compareTo(other);
         }
 
         int compareKeys(Bytes one, Bytes other) {
-            if (query instanceof Query.Get || query instanceof Query.Slice) return compare(one, other);
+            if (query instanceof Query.Get || query instanceof Query.Slice)
+                return compare(one, other);
             return partitioning.routingKey(one).compareTo(partitioning.routingKey(other));
         }
 
         boolean covers(Bytes more, Bytes key) {
             if (query instanceof Query.Get) return compare(key, more) < 0;
-if (query instanceof Query.Slice) return compare(key, more) <= 0;
+            if (query instanceof Query.Slice) return compare(key, more) <= 0;
             return partitioning.routingKey(key).compareTo(more) <= 0;
         }
     }

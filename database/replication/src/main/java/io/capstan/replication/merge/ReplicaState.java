@@ -7,6 +7,7 @@ import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.crdt.CrdtRows;
 import io.capstan.core.id.NodeId;
@@ -67,7 +68,7 @@ public abstract class ReplicaState<M extends Message> {
 
     private final long maxVersionAgeMillis;
     private long historySinceMillis;
-private long startMillis;
+    private long startMillis;
     private final SortedMap<NodeId, Liveness> livenessByNode = new TreeMap<>();
     private long lastCorrelationId;
     private long timeoutAtNanos = Long.MAX_VALUE;
@@ -108,18 +109,18 @@ private long startMillis;
     public void beginStep(CurrentTime stepNow, Outbox<M> stepOut) {
         now = stepNow;
         out = stepOut;
-if (startMillis == 0) startMillis = now.wall().millis();
+        if (startMillis == 0) startMillis = now.wall().millis();
         if (historySinceMillis != 0)
             versionAgeMillis =
                     Math.clamp(now.hybrid().millis() - historySinceMillis, 0, maxVersionAgeMillis);
     }
 
     /// The wall clock at this replica's first step.
-long startMillis() {
-return startMillis;
-}
+    long startMillis() {
+        return startMillis;
+    }
 
-public long nanos() {
+    public long nanos() {
         return now.monotonicNanos();
     }
 
@@ -230,7 +231,7 @@ public long nanos() {
     public List<Row> visibleRows(VersionedRow row) {
         List<RowVersion> values = row.values(now.hybrid());
         if (policy.conflict() == ConflictRule.CELLS) return List.of(CellRows.visible(row));
-if (values.isEmpty()) return List.of();
+        if (values.isEmpty()) return List.of();
         if (policy.conflict() == ConflictRule.CRDT)
             return CrdtRows.visible(descriptor.table(), row);
         Bytes context =

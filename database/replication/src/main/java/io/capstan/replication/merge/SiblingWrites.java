@@ -87,13 +87,13 @@ public final class SiblingWrites {
     private final LocalLog log;
     private final SiblingReplacement replacement;
     private final CrdtWrites crdts;
-private final CellDecisions cells;
+    private final CellDecisions cells;
     private final Map<Long, RowLookup> lookups = new LinkedHashMap<>();
     private final Map<Bytes, UnappliedRow> unappliedRows = new TreeMap<>();
 
     public SiblingWrites(ReplicaState<?> state, LocalLog log, ReplicaProgress progress) {
         crdts = new CrdtWrites(state, progress);
-cells = new CellDecisions(state, log);
+        cells = new CellDecisions(state, log);
         this.state = state;
         this.log = log;
         replacement = new SiblingReplacement(state, log);
@@ -130,8 +130,8 @@ cells = new CellDecisions(state, log);
         else if (!found.continuation().isEmpty())
             fetch(each, keys.subList(keys.indexOf(found.continuation()), keys.size()));
         else if (state.policy.conflict() == ConflictRule.CRDT) decideUpdates(each, ready);
-else if (state.policy.conflict() == ConflictRule.CELLS) decideCells(each, ready);
-else decide(each, ready);
+        else if (state.policy.conflict() == ConflictRule.CELLS) decideCells(each, ready);
+        else decide(each, ready);
         return true;
     }
 
@@ -156,20 +156,24 @@ else decide(each, ready);
     }
 
     private void decideCells(RowLookup each, PreparedWriteHandler ready) {
-cells.decide(each.request, each.operation, key -> newest(each, key))
-.ifPresent(write -> ready.write(each.request, each.operation, name -> unappliedParts(write.toRows(name))));
-}
+        cells.decide(each.request, each.operation, key -> newest(each, key))
+                .ifPresent(write ->
+                        ready.write(
+                                each.request,
+                                each.operation,
+                                name -> unappliedParts(write.toRows(name))));
+    }
 
-/// Cells travel without the rest of their rows, so several writes to a row add up here.
-private List<VersionedRow> unappliedParts(List<VersionedRow> parts) {
-for (VersionedRow part : parts) {
-UnappliedRow before = unappliedRows.get(part.key());
-unapplied(before == null ? part : ConflictRule.CELLS.merge(before.row, part));
-}
-return parts;
-}
+    /// Cells travel without the rest of their rows, so several writes to a row add up here.
+    private List<VersionedRow> unappliedParts(List<VersionedRow> parts) {
+        for (VersionedRow part : parts) {
+            UnappliedRow before = unappliedRows.get(part.key());
+            unapplied(before == null ? part : ConflictRule.CELLS.merge(before.row, part));
+        }
+        return parts;
+    }
 
-private VersionedRow unapplied(VersionedRow row) {
+    private VersionedRow unapplied(VersionedRow row) {
         unappliedRows.put(row.key(), new UnappliedRow(row, log.last() + 1));
         return row;
     }

@@ -54,7 +54,8 @@ final class Reads {
                                     index -> pool.answer(request.id(), index),
                                     () -> pool.addRead(request));
             case Query.Digest digest -> digest(request.id(), digest);
-            case Query.Program _, Query.Slice _ -> throw Invariant.violation("the node refuses that here");
+            case Query.Program _, Query.Slice _ ->
+                    throw Invariant.violation("the node refuses that here");
             case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case TransactionQuery _ ->
                     state.refuse(

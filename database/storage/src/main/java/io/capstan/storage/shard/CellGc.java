@@ -1,5 +1,19 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.cell.CellRows;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.VectorClock;
+import io.capstan.core.version.RowVersion;
+import io.capstan.core.version.VersionedRow;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// Removes deleted and expired cells, by the rules of [TombstoneGc]: a version goes once nothing of
 /// it is live, every replica holds it, and no older write can arrive.
 ///
@@ -23,10 +37,10 @@ final class CellGc implements ShardGc {
     private CellRows.RangeDeletions deletions = CellRows.RangeDeletions.NONE;
     private boolean hasSkippedRow;
 
-/// Heads whose deletions were applied in the last step. They wait until the store has that.
-private final List<VersionedRow> appliedHeads = new ArrayList<>();
+    /// Heads whose deletions were applied in the last step. They wait until the store has that.
+    private final List<VersionedRow> appliedHeads = new ArrayList<>();
 
-private boolean hasSeenAll;
+    private boolean hasSeenAll;
 
     CellGc(KvStore store, MergedRows rows, Bytes section, VectorClock everywhere) {
         this.store = store;
@@ -48,30 +62,30 @@ private boolean hasSeenAll;
 
     @Override
     public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
-rows.purgesWritten();
-for (VersionedRow applied : appliedHeads) purgeHead(applied, horizon, batch);
-appliedHeads.clear();
-if (!hasSeenAll) walk(horizon, limit, batch);
-if (!hasSeenAll || !appliedHeads.isEmpty()) return false;
-hasSeenAll = false;
-from = section;
-return true;
-}
+        rows.purgesWritten();
+        for (VersionedRow applied : appliedHeads) purgeHead(applied, horizon, batch);
+        appliedHeads.clear();
+        if (!hasSeenAll) walk(horizon, limit, batch);
+        if (!hasSeenAll || !appliedHeads.isEmpty()) return false;
+        hasSeenAll = false;
+        from = section;
+        return true;
+    }
 
-private void walk(HybridTime horizon, int limit, KvBatch batch) {
-try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
-for (int looked = 0; looked < limit; looked++) {
-if (!cursor.next()) {
-endPartition();
-emptied.endRange();
-hasSeenAll = true;
-return;
-}
-from = cursor.key().concat(ZERO);
-visit(MergedRows.decoded(cursor.value()), horizon, batch);
-}
-}
-}
+    private void walk(HybridTime horizon, int limit, KvBatch batch) {
+        try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
+            for (int looked = 0; looked < limit; looked++) {
+                if (!cursor.next()) {
+                    endPartition();
+                    emptied.endRange();
+                    hasSeenAll = true;
+                    return;
+                }
+                from = cursor.key().concat(ZERO);
+                visit(MergedRows.decoded(cursor.value()), horizon, batch);
+            }
+        }
+    }
 
     private void visit(VersionedRow row, HybridTime horizon, KvBatch batch) {
         if (head != null && !row.key().startsWith(head.key())) endPartition();
@@ -85,24 +99,26 @@ visit(MergedRows.decoded(cursor.value()), horizon, batch);
         else emptied.removed(section.concat(row.key()), 1);
     }
 
-/// Of the head as it is now, only versions may go that were applied to all rows.
-private void purgeHead(VersionedRow applied, HybridTime horizon, KvBatch batch) {
-VersionedRow now = rows.row(applied.key()).orElse(null);
-if (now == null || rows.hasChanged(now.key())) return;
-List<RowVersion> kept = new ArrayList<>(now.versions());
-kept.removeIf(version -> isRemovable(version, horizon) && applied.versions().contains(version));
-store(now, kept, batch);
-}
+    /// Of the head as it is now, only versions may go that were applied to all rows.
+    private void purgeHead(VersionedRow applied, HybridTime horizon, KvBatch batch) {
+        VersionedRow now = rows.row(applied.key()).orElse(null);
+        if (now == null || rows.hasChanged(now.key())) return;
+        List<RowVersion> kept = new ArrayList<>(now.versions());
+        kept.removeIf(
+                version -> isRemovable(version, horizon) && applied.versions().contains(version));
+        store(now, kept, batch);
+    }
 
-private void endPartition() {
-if (head != null && !hasSkippedRow) appliedHeads.add(head);
+    private void endPartition() {
+        if (head != null && !hasSkippedRow) appliedHeads.add(head);
         head = null;
         deletions = CellRows.RangeDeletions.NONE;
         hasSkippedRow = false;
     }
 
     /// Returns whether something remains of the row.
-    private boolean purge(VersionedRow stored, VersionedRow shown, HybridTime horizon, KvBatch batch) {
+    private boolean purge(
+            VersionedRow stored, VersionedRow shown, HybridTime horizon, KvBatch batch) {
         List<RowVersion> kept = new ArrayList<>(shown.versions());
         kept.removeIf(version -> isRemovable(version, horizon));
         store(stored, kept, batch);

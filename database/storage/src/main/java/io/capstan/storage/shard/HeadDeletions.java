@@ -1,5 +1,11 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.cell.CellRows;
+import io.capstan.core.version.VersionedRow;
+import java.util.function.UnaryOperator;
+
 /// Applies to rows of cells the range deletions of their partitions' heads. It keeps the last head,
 /// so it serves one read only.
 final class HeadDeletions implements UnaryOperator<VersionedRow> {
@@ -16,7 +22,10 @@ final class HeadDeletions implements UnaryOperator<VersionedRow> {
         if (CellKeys.isHead(row.key())) return row;
         if (head.isEmpty() || !row.key().startsWith(head)) {
             head = CellKeys.headOf(row.key());
-            deletions = rows.row(head).map(CellRows.RangeDeletions::of).orElse(CellRows.RangeDeletions.NONE);
+            deletions =
+                    rows.row(head)
+                            .map(CellRows.RangeDeletions::of)
+                            .orElse(CellRows.RangeDeletions.NONE);
         }
         return deletions.applyTo(row);
     }

@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.crdt.CrdtRows;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
@@ -197,18 +198,20 @@ public final class MergedChanges {
         if (!poll.keys().contains(row.key())
                 || row.versions().stream().noneMatch(version -> isNew(version, from))) return;
         List<RowVersion> values = row.storedValues();
-        Optional<Row> shown = rows.conflictRule() == ConflictRule.CELLS ? Optional.of(CellRows.visible(row)) :
-                rows.conflictRule() == ConflictRule.CRDT && !values.isEmpty()
-                        ? CrdtRows.visible(shard.table(), row).stream().findFirst()
-                        : values.stream()
-                                .reduce((one, other) -> other.wins(one) ? other : one)
-                                .map(its ->
-                                        new Row(
-                                                row.key(),
-                                                its.value().orElseThrow(),
-                                                its.visibleTimestamp(),
-                                                Bytes.EMPTY,
-                                                its.expiry()));
+        Optional<Row> shown =
+                rows.conflictRule() == ConflictRule.CELLS
+                        ? Optional.of(CellRows.visible(row))
+                        : rows.conflictRule() == ConflictRule.CRDT && !values.isEmpty()
+                                ? CrdtRows.visible(shard.table(), row).stream().findFirst()
+                                : values.stream()
+                                        .reduce((one, other) -> other.wins(one) ? other : one)
+                                        .map(its ->
+                                                new Row(
+                                                        row.key(),
+                                                        its.value().orElseThrow(),
+                                                        its.visibleTimestamp(),
+                                                        Bytes.EMPTY,
+                                                        its.expiry()));
         HybridTime time =
                 row.versions().stream()
                         .map(RowVersion::visibleTimestamp)

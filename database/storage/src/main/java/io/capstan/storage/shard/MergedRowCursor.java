@@ -2,6 +2,7 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.version.VersionedRow;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,16 +19,16 @@ final class MergedRowCursor implements AutoCloseable {
     private Map.@Nullable Entry<Bytes, VersionedRow> ours;
     private Bytes routingKey = Bytes.EMPTY;
 
-/// The changed rows that the walk covers, in its order.
-private NavigableMap<Bytes, VersionedRow> walked;
+    /// The changed rows that the walk covers, in its order.
+    private NavigableMap<Bytes, VersionedRow> walked;
 
-private int direction = 1;
+    private int direction = 1;
 
     MergedRowCursor(KvStore.View store, Bytes section, NavigableMap<Bytes, VersionedRow> changed) {
         this.store = store;
         this.section = section;
         this.changed = changed;
-walked = changed;
+        walked = changed;
     }
 
     /// Moves to the first row at or after this routing key; false if there is none.
@@ -41,20 +42,21 @@ walked = changed;
     }
 
     /// Moves to the first or last row of a range that has an end, and keeps within it from now on.
-boolean seek(KeyRange keys, boolean descending) {
-Bytes from = section.concat(keys.from());
-Bytes until = section.concat(keys.until());
-KvStore.Cursor cursor = descending ? store.scanBackward(from, until) : store.scan(from, until);
-stored = cursor;
-hasStored = cursor.next();
-walked = changed.subMap(keys.from(), true, keys.until(), false);
-if (descending) walked = walked.descendingMap();
-direction = descending ? -1 : 1;
-ours = walked.firstEntry();
-return findKey();
-}
+    boolean seek(KeyRange keys, boolean descending) {
+        Bytes from = section.concat(keys.from());
+        Bytes until = section.concat(keys.until());
+        KvStore.Cursor cursor =
+                descending ? store.scanBackward(from, until) : store.scan(from, until);
+        stored = cursor;
+        hasStored = cursor.next();
+        walked = changed.subMap(keys.from(), true, keys.until(), false);
+        if (descending) walked = walked.descendingMap();
+        direction = descending ? -1 : 1;
+        ours = walked.firstEntry();
+        return findKey();
+    }
 
-/// Moves to the next row; false if there is none.
+    /// Moves to the next row; false if there is none.
     boolean next() {
         Map.Entry<Bytes, VersionedRow> change = ours;
         KvStore.Cursor cursor = stored;
@@ -68,7 +70,8 @@ return findKey();
     private boolean findKey() {
         Bytes theirs = hasStored && stored != null ? storedKey(stored) : null;
         Bytes change = ours == null ? null : ours.getKey();
-        if (theirs != null && (change == null || direction * theirs.compareTo(change) < 0)) routingKey = theirs;
+        if (theirs != null && (change == null || direction * theirs.compareTo(change) < 0))
+            routingKey = theirs;
         else if (change != null) routingKey = change;
         return theirs != null || change != null;
     }

@@ -6,6 +6,7 @@ import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// The rows of a shard in a leaderless table. For each row it stores every version that no known
 /// write replaces, including deletions. It also records which mutations the replica holds, and
@@ -63,9 +65,9 @@ final class MergedRows {
     private final TreeMap<Bytes, VersionedRow> deleted = new TreeMap<>();
 
     /// What [CellGc] has made of rows, in a batch that the store may not have yet.
-private final Map<Bytes, Optional<VersionedRow>> purged = new LinkedHashMap<>();
+    private final Map<Bytes, Optional<VersionedRow>> purged = new LinkedHashMap<>();
 
-private final DotSet held;
+    private final DotSet held;
     private final MergedHistory history;
     private boolean heldChanged;
     private ConflictRule conflictRule = ConflictRule.LWW;
@@ -175,8 +177,8 @@ private final DotSet held;
         VersionedRow pending = changed.get(routingKey);
         if (pending != null) return Optional.of(pending);
         Optional<VersionedRow> rest = purged.isEmpty() ? null : purged.get(routingKey);
-if (rest != null) return rest;
-RowCache.CachedRow known = cache.find(routingKey);
+        if (rest != null) return rest;
+        RowCache.CachedRow known = cache.find(routingKey);
         if (known != null) return known.row().map(row -> decoded(row.value()));
         Optional<Bytes> stored = store.latest().get(section.concat(routingKey));
         Optional<VersionedRow> found = stored.map(MergedRows::decoded);
@@ -186,27 +188,30 @@ RowCache.CachedRow known = cache.find(routingKey);
     }
 
     /// Turns stored rows into the form in which they may leave this replica: without cells that the
-/// head of their partition deletes. Use it for one read.
-UnaryOperator<VersionedRow> shown() {
-return conflictRule == ConflictRule.CELLS ? new HeadDeletions(this) : UnaryOperator.identity();
-}
+    /// head of their partition deletes. Use it for one read.
+    UnaryOperator<VersionedRow> shown() {
+        return conflictRule == ConflictRule.CELLS
+                ? new HeadDeletions(this)
+                : UnaryOperator.identity();
+    }
 
-/// Keeps only these versions of the row, once the batch is written.
-void purge(VersionedRow row, List<RowVersion> kept, KvBatch batch) {
-Optional<VersionedRow> rest = kept.isEmpty() ? Optional.empty() : Optional.of(new VersionedRow(row.key(), kept));
-if (rest.isEmpty()) batch.delete(section.concat(row.key()));
-else batch.put(section.concat(row.key()), encoded(rest.get()));
-if (kept.size() < row.versions().size()) history.removed(row);
-purged.put(row.key(), rest);
-cache.remove(row.key());
-}
+    /// Keeps only these versions of the row, once the batch is written.
+    void purge(VersionedRow row, List<RowVersion> kept, KvBatch batch) {
+        Optional<VersionedRow> rest =
+                kept.isEmpty() ? Optional.empty() : Optional.of(new VersionedRow(row.key(), kept));
+        if (rest.isEmpty()) batch.delete(section.concat(row.key()));
+        else batch.put(section.concat(row.key()), encoded(rest.get()));
+        if (kept.size() < row.versions().size()) history.removed(row);
+        purged.put(row.key(), rest);
+        cache.remove(row.key());
+    }
 
-/// The store has the batch of the last [#purge].
-void purgesWritten() {
-purged.clear();
-}
+    /// The store has the batch of the last [#purge].
+    void purgesWritten() {
+        purged.clear();
+    }
 
-/// A row in its stored form, for the cache.
+    /// A row in its stored form, for the cache.
     private static Row cacheableRow(Bytes routingKey, Bytes stored) {
         return new Row(routingKey, stored, HybridTime.ZERO);
     }
@@ -229,14 +234,14 @@ purged.clear();
     }
 
     /// Passes the rows in a range of routing keys to `visitor`, until it returns false.
-void scan(KeyRange keys, boolean descending, Predicate<VersionedRow> visitor) {
-try (MergedRowCursor cursor = cursor()) {
-boolean more = cursor.seek(keys, descending);
-while (more && visitor.test(cursor.row())) more = cursor.next();
-}
-}
+    void scan(KeyRange keys, boolean descending, Predicate<VersionedRow> visitor) {
+        try (MergedRowCursor cursor = cursor()) {
+            boolean more = cursor.seek(keys, descending);
+            while (more && visitor.test(cursor.row())) more = cursor.next();
+        }
+    }
 
-MergedRowCursor cursor() {
+    MergedRowCursor cursor() {
         return new MergedRowCursor(store.latest(), section, changed);
     }
 
@@ -363,7 +368,7 @@ MergedRowCursor cursor() {
         permanent.forEach(cache::update);
         permanent.clear();
         changed.clear();
-purgesWritten();
+        purgesWritten();
         writtenKeys.clear();
         heldChanged = false;
         if (deletedRanges.isCheckDue())

@@ -248,8 +248,9 @@ public final class ShardRows {
 
     /// The same for a table with a `ttl`.
     public ShardGc garbageCollector(VectorClock everywhere, Duration tableTtl) {
-        if (merged.conflictRule() == ConflictRule.CELLS) return new CellGc(store, merged, section(StoreKeys.MERGED), everywhere);
-return mergesConcurrentWrites
+        if (merged.conflictRule() == ConflictRule.CELLS)
+            return new CellGc(store, merged, section(StoreKeys.MERGED), everywhere);
+        return mergesConcurrentWrites
                 ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
                 : new OldVersionGc(store, span, writtenStamp, this::latestRemovable);
     }

@@ -1,5 +1,13 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellRows;
+import io.capstan.core.log.FetchResult;
+import io.capstan.core.request.Query;
+import io.capstan.core.version.VersionedRow;
+import java.util.ArrayList;
+import java.util.List;
+
 /// One page of a [Query.Slice]: the head row, then the rows in the order asked for.
 final class SlicePage {
     private final Query.Slice slice;

@@ -98,7 +98,8 @@ final class TombstoneGc implements ShardGc {
     }
 
     private boolean isRemovable(VersionedRow row, HybridTime horizon) {
-        for (RowVersion version : row.versions()) if (!isRemovable(version, horizon, heldByAll)) return false;
+        for (RowVersion version : row.versions())
+            if (!isRemovable(version, horizon, heldByAll)) return false;
         return true;
     }
 

@@ -10,6 +10,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Answers queries with rows and all their versions, including deleted ones. The pages have the
 /// same limits as those of [KvStateMachine].
@@ -43,7 +44,7 @@ final class VersionedRowPages {
     private FetchResult.Rows get(Query.Get get) {
         List<VersionedRow> found = new ArrayList<>();
         UnaryOperator<VersionedRow> shown = rows.shown();
-long bytes = 0;
+        long bytes = 0;
         for (Bytes key : get.keys()) {
             if (found.size() == Query.MAX_ROWS || bytes >= Query.MAX_BYTES)
                 return new FetchResult.Rows(found, key);
@@ -61,7 +62,7 @@ long bytes = 0;
         private final int limit;
         private final List<VersionedRow> found = new ArrayList<>();
         private final UnaryOperator<VersionedRow> shown = rows.shown();
-private long bytes;
+        private long bytes;
         private int visited;
         private Bytes last = Bytes.EMPTY;
         private Bytes more = Bytes.EMPTY;

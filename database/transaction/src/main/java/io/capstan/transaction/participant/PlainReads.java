@@ -1,6 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
@@ -94,7 +95,7 @@ final class PlainReads {
             case Query.Get get -> prepared.writerOf(get.keys(), time);
             case Query.Scan scan -> prepared.writerIn(scan.from(), scan.until(), time);
             case Query.Slice _ -> throw Invariant.violation("the node refuses slices here");
-case Query.Program(ProgramCall call, int _) ->
+            case Query.Program(ProgramCall call, int _) ->
                     prepared.writerIn(call.keys().from(), call.keys().until(), time);
             case Query.Digest _, TransactionQuery _, FeedPoll _ ->
                     prepared.writerIn(Bytes.EMPTY, Bytes.EMPTY, time);

@@ -1,5 +1,19 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.serving.cluster.GatewayLoop;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
 /// Makes writes to several partitions all take effect, or none: stores them first, then writes
 /// them, then deletes the record. [Replay] completes the records that remain.
 ///
@@ -9,10 +23,27 @@ record BatchLog(TableRequests requests) {
     static final Replication REPLICATION = Replication.of(3);
 
     void write(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
-        store(writes, level, (log, key) -> new RowWriter(requests).write(writes, level, StoreOutcome.Step.BATCH, written -> {
-            if (written instanceof StoreOutcome.Done) delete(log, key);
-            done.accept(written instanceof StoreOutcome.Done ? written : RowWriter.uncertain(written, level, StoreOutcome.Step.BATCH));
-        }), done);
+        store(
+                writes,
+                level,
+                (log, key) ->
+                        new RowWriter(requests)
+                                .write(
+                                        writes,
+                                        level,
+                                        StoreOutcome.Step.BATCH,
+                                        written -> {
+                                            if (written instanceof StoreOutcome.Done)
+                                                delete(log, key);
+                                            done.accept(
+                                                    written instanceof StoreOutcome.Done
+                                                            ? written
+                                                            : RowWriter.uncertain(
+                                                                    written,
+                                                                    level,
+                                                                    StoreOutcome.Step.BATCH));
+                                        }),
+                done);
     }
 
     /// Leaves the writes to [Replay].
@@ -20,18 +51,40 @@ record BatchLog(TableRequests requests) {
         store(writes, Level.ANY, (_, _) -> done.accept(StoreOutcome.DONE), done);
     }
 
-    private void store(List<RowWrite> writes, Level level, BiConsumer<TableEntry, Bytes> stored, Consumer<StoreOutcome> failed) {
+    private void store(
+            List<RowWrite> writes,
+            Level level,
+            BiConsumer<TableEntry, Bytes> stored,
+            Consumer<StoreOutcome> failed) {
         Bytes record = new RowWrite.Stored(requests.node().loop().wallMillis(), writes).encode();
         if (record.length() > RequestLimits.MAX_VALUE_BYTES) {
             failed.accept(new StoreOutcome.Invalid("Batch too large"));
             return;
         }
-        withLog(log -> {
-            Bytes key = newKey(log);
-            Level copies = requests.replicas().alive(log, key, Level.ONE).size() > 1 ? Level.TWO : Level.ONE;
-            requests.submit(log, key, Requests.put(key, record), copies, StoreOutcome.Step.BATCH_LOG, _ -> stored.accept(log, key),
-                    failure -> failed.accept(failure instanceof StoreOutcome.Timeout ? RowWriter.uncertain(failure, level, StoreOutcome.Step.BATCH_LOG) : failure));
-        }, failed);
+        withLog(
+                log -> {
+                    Bytes key = newKey(log);
+                    Level copies =
+                            requests.replicas().alive(log, key, Level.ONE).size() > 1
+                                    ? Level.TWO
+                                    : Level.ONE;
+                    requests.submit(
+                            log,
+                            key,
+                            Requests.put(key, record),
+                            copies,
+                            StoreOutcome.Step.BATCH_LOG,
+                            _ -> stored.accept(log, key),
+                            failure ->
+                                    failed.accept(
+                                            failure instanceof StoreOutcome.Timeout
+                                                    ? RowWriter.uncertain(
+                                                            failure,
+                                                            level,
+                                                            StoreOutcome.Step.BATCH_LOG)
+                                                    : failure));
+                },
+                failed);
     }
 
     void withLog(Consumer<TableEntry> ready, Consumer<StoreOutcome> failed) {
@@ -54,15 +107,28 @@ record BatchLog(TableRequests requests) {
         for (ShardDescriptor shard : requests.node().view().shards(log.id())) {
             int score = 0;
             for (Member member : shard.holders())
-                if (requests.replicas().isAlive(member.node())) score += member.node().equals(requests.node().view().self()) ? 3 : 2;
+                if (requests.replicas().isAlive(member.node()))
+                    score += member.node().equals(requests.node().view().self()) ? 3 : 2;
             if (score > best) start = shard.range().from();
             best = Math.max(best, score);
         }
-        return new WireWriter().raw(start.isEmpty() ? Bytes.ofLong(0) : start).i64(loop.wallMillis()).i64(loop.randomLong()).i64(loop.randomLong()).take();
+        return new WireWriter()
+                .raw(start.isEmpty() ? Bytes.ofLong(0) : start)
+                .i64(loop.wallMillis())
+                .i64(loop.randomLong())
+                .i64(loop.randomLong())
+                .take();
     }
 
     /// If that fails, the batch is written once more, which changes nothing.
     void delete(TableEntry log, Bytes key) {
-        requests.submit(log, key, Requests.delete(key), Level.ONE, StoreOutcome.Step.BATCH_LOG, _ -> {}, _ -> {});
+        requests.submit(
+                log,
+                key,
+                Requests.delete(key),
+                Level.ONE,
+                StoreOutcome.Step.BATCH_LOG,
+                _ -> {},
+                _ -> {});
     }
 }

@@ -1,5 +1,20 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.cell.Cell;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.cell.Cells;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /// Reads the rows that the entries of one term point to, and shows those that still have the term.
 ///
 /// It deletes an entry only if the row shows a later write in its place. An entry whose cell is
@@ -48,7 +63,13 @@ final class IndexRead {
     private int unread;
     private @Nullable StoreOutcome failure;
 
-    IndexRead(TableRequests requests, RowQuery.Indexed query, Level level, int expectedRows, RowAssembler rows, Consumer<StoreOutcome> done) {
+    IndexRead(
+            TableRequests requests,
+            RowQuery.Indexed query,
+            Level level,
+            int expectedRows,
+            RowAssembler rows,
+            Consumer<StoreOutcome> done) {
         this.requests = requests;
         this.query = query;
         this.level = level;
@@ -67,7 +88,8 @@ final class IndexRead {
             Bytes head = RowWrite.headOf(after.partitionKey());
             Bytes clustering = query.table().clustered() ? after.clustering() : null;
             if (clustering != null && keys.contains(head)) slices.add(Slice.of(head));
-            Bytes next = clustering == null ? head.prefixEnd() : head.concat(clustering).concat(ZERO);
+            Bytes next =
+                    clustering == null ? head.prefixEnd() : head.concat(clustering).concat(ZERO);
             if (next.compareTo(from) > 0) from = next;
         }
         if (keys.contains(from)) slices.add(new Slice(from, keys.until()));
@@ -78,40 +100,64 @@ final class IndexRead {
         while (!rows.isStopped() && !candidates.isEmpty()) if (!show(candidates.remove())) return;
         deleteOutdated();
         if (rows.isStopped() || slices.isEmpty()) done.accept(StoreOutcome.DONE);
-        else requests.withTable(query.index().name(), index -> fetchEntries(index, slices.remove()), done);
+        else
+            requests.withTable(
+                    query.index().name(), index -> fetchEntries(index, slices.remove()), done);
     }
 
     private void fetchEntries(TableEntry index, Slice slice) {
-        requests.read(index, termHead, new Query.Slice(termHead, slice.from(), slice.until(), limit, false), level, page -> {
-            if (!page.continuation().isEmpty()) {
-                Slice rest = new Slice(CellKeys.clusteringOf(page.continuation()).concat(ZERO), slice.until());
-                if (!rest.isEmpty()) slices.addFirst(rest);
-            }
-            limit = Math.min(MAX_ENTRIES, PartitionRead.larger(limit));
-            for (Row row : page.rows()) {
-                Candidate candidate = new Candidate(row, Cells.decode(row.value()).live(nowSeconds));
-                if (!candidate.entry.isEmpty() && CellKeys.isKey(candidate.key)) candidates.add(candidate);
-            }
-            requests.withTable(query.table().name(), this::fetchRows, done);
-        }, done);
+        requests.read(
+                index,
+                termHead,
+                new Query.Slice(termHead, slice.from(), slice.until(), limit, false),
+                level,
+                page -> {
+                    if (!page.continuation().isEmpty()) {
+                        Slice rest =
+                                new Slice(
+                                        CellKeys.clusteringOf(page.continuation()).concat(ZERO),
+                                        slice.until());
+                        if (!rest.isEmpty()) slices.addFirst(rest);
+                    }
+                    limit = Math.min(MAX_ENTRIES, PartitionRead.larger(limit));
+                    for (Row row : page.rows()) {
+                        Candidate candidate =
+                                new Candidate(row, Cells.decode(row.value()).live(nowSeconds));
+                        if (!candidate.entry.isEmpty() && CellKeys.isKey(candidate.key))
+                            candidates.add(candidate);
+                    }
+                    requests.withTable(query.table().name(), this::fetchRows, done);
+                },
+                done);
     }
 
     private void fetchRows(TableEntry table) {
         unread = candidates.size() + 1;
         for (Candidate each : candidates)
-            fetch(table, each, CellKeys.isHead(each.key) ? List.of(each.key) : List.of(CellKeys.headOf(each.key), each.key));
+            fetch(
+                    table,
+                    each,
+                    CellKeys.isHead(each.key)
+                            ? List.of(each.key)
+                            : List.of(CellKeys.headOf(each.key), each.key));
         rowRead();
     }
 
     private void fetch(TableEntry table, Candidate candidate, List<Bytes> wanted) {
-        requests.read(table, candidate.key, new Query.Get(wanted), level, page -> {
-            candidate.rows.addAll(page.rows());
-            if (page.continuation().isEmpty()) rowRead();
-            else fetch(table, candidate, List.of(candidate.key));
-        }, failed -> {
-            failure = failed;
-            rowRead();
-        });
+        requests.read(
+                table,
+                candidate.key,
+                new Query.Get(wanted),
+                level,
+                page -> {
+                    candidate.rows.addAll(page.rows());
+                    if (page.continuation().isEmpty()) rowRead();
+                    else fetch(table, candidate, List.of(candidate.key));
+                },
+                failed -> {
+                    failure = failed;
+                    rowRead();
+                });
     }
 
     private void rowRead() {
@@ -124,10 +170,18 @@ final class IndexRead {
     private boolean show(Candidate candidate) {
         Bytes key = candidate.key;
         Cells cells = candidate.cellsOf(key);
-        Cell range = CellKeys.isHead(key) ? null : candidate.cellsOf(CellKeys.headOf(key)).deletionOfRow(CellKeys.clusteringOf(key));
+        Cell range =
+                CellKeys.isHead(key)
+                        ? null
+                        : candidate
+                                .cellsOf(CellKeys.headOf(key))
+                                .deletionOfRow(CellKeys.clusteringOf(key));
         if (range != null) cells = cells.merge(Cells.of(Cell.rowDeletion(range.timestamp())));
         noteOutdated(candidate, cells);
-        boolean hasTerm = cells.live(nowSeconds).all().stream().anyMatch(cell -> query.term().equals(IndexEntries.termOf(query.index(), key, cell)));
+        boolean hasTerm =
+                cells.live(nowSeconds).all().stream()
+                        .anyMatch(cell ->
+                                query.term().equals(IndexEntries.termOf(query.index(), key, cell)));
         if (!hasTerm || CellKeys.headOf(key).equals(expanded)) return true;
         if (!CellKeys.isHead(key) || !query.table().clustered()) {
             candidate.rows.forEach(rows::add);
@@ -141,28 +195,51 @@ final class IndexRead {
         expanded = head;
         Bytes partitionKey = CellKeys.partitionKeyOf(head);
         RowQuery.Position after = query.range().after();
-        Bytes resumed = after != null && after.partitionKey().equals(partitionKey) ? after.clustering() : null;
-        new PartitionRead(requests, new RowQuery.Partition(query.table(), partitionKey, List.of(Slice.ALL), false, resumed), level, limit, rows, outcome -> {
-            if (outcome instanceof StoreOutcome.Done) advance();
-            else done.accept(outcome);
-        }).start();
+        Bytes resumed =
+                after != null && after.partitionKey().equals(partitionKey)
+                        ? after.clustering()
+                        : null;
+        new PartitionRead(
+                        requests,
+                        new RowQuery.Partition(
+                                query.table(), partitionKey, List.of(Slice.ALL), false, resumed),
+                        level,
+                        limit,
+                        rows,
+                        outcome -> {
+                            if (outcome instanceof StoreOutcome.Done) advance();
+                            else done.accept(outcome);
+                        })
+                .start();
     }
 
     private void noteOutdated(Candidate candidate, Cells cells) {
         List<Cell> tombstones = new ArrayList<>();
         for (Cell entry : candidate.entry.all()) {
             Cell held = cells.find(entry.column(), entry.element());
-            boolean isReplaced = held != null && held.timestamp() > entry.timestamp()
-                    && !query.term().equals(IndexEntries.termOf(query.index(), candidate.key, held));
-            boolean isDeleted = held == null && cells.merge(Cells.of(entry)).find(entry.column(), entry.element()) == null;
-            if (isReplaced || isDeleted) tombstones.add(Cell.tombstone(entry.column(), entry.element(), entry.timestamp()));
+            boolean isReplaced =
+                    held != null
+                            && held.timestamp() > entry.timestamp()
+                            && !query.term()
+                                    .equals(
+                                            IndexEntries.termOf(
+                                                    query.index(), candidate.key, held));
+            boolean isDeleted =
+                    held == null
+                            && cells.merge(Cells.of(entry)).find(entry.column(), entry.element())
+                                    == null;
+            if (isReplaced || isDeleted)
+                tombstones.add(Cell.tombstone(entry.column(), entry.element(), entry.timestamp()));
         }
-        if (!tombstones.isEmpty()) outdated.add(new Mutation.Put(candidate.entryKey, Cells.of(tombstones).encode()));
+        if (!tombstones.isEmpty())
+            outdated.add(new Mutation.Put(candidate.entryKey, Cells.of(tombstones).encode()));
     }
 
     private void deleteOutdated() {
         if (outdated.isEmpty()) return;
-        RowWrite write = new RowWrite(query.index().name(), RowWrite.Role.INDEX_ENTRIES, List.copyOf(outdated));
+        RowWrite write =
+                new RowWrite(
+                        query.index().name(), RowWrite.Role.INDEX_ENTRIES, List.copyOf(outdated));
         outdated.clear();
         new RowWriter(requests).write(List.of(write), Level.ONE, StoreOutcome.Step.SIMPLE, _ -> {});
     }

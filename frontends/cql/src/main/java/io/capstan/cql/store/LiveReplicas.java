@@ -1,5 +1,20 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.serving.cluster.ClusterNode;
+import io.capstan.serving.cluster.ClusterView;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /// What a level asks of the replicas of a shard, and whether enough of them are alive, as far as
 /// this node knows. The regions of the nodes are CQL's data centres.
 final class LiveReplicas {
@@ -27,8 +42,10 @@ final class LiveReplicas {
             case THREE -> ReplicaCount.exactly(3);
             case QUORUM, SERIAL, LOCAL_SERIAL -> ReplicaCount.MAJORITY;
             case ALL -> ReplicaCount.ALL;
-            case LOCAL_QUORUM -> isLocal(level) ? ReplicaCount.LOCAL_MAJORITY : ReplicaCount.MAJORITY;
-            case EACH_QUORUM -> hasRegions ? majorityOfEachRegion(holders(table, key)) : ReplicaCount.MAJORITY;
+            case LOCAL_QUORUM ->
+                    isLocal(level) ? ReplicaCount.LOCAL_MAJORITY : ReplicaCount.MAJORITY;
+            case EACH_QUORUM ->
+                    hasRegions ? majorityOfEachRegion(holders(table, key)) : ReplicaCount.MAJORITY;
         };
     }
 
@@ -50,18 +67,23 @@ final class LiveReplicas {
     }
 
     int required(TableEntry table, Bytes key, Level level) {
-        if (level == Level.LOCAL_QUORUM && isLocal(level)) return counted(table, key, level).size() / 2 + 1;
+        if (level == Level.LOCAL_QUORUM && isLocal(level))
+            return counted(table, key, level).size() / 2 + 1;
         return count(table, key, level).resolve(table.policy().replicas());
     }
 
     List<Member> alive(TableEntry table, Bytes key, Level level) {
-        return counted(table, key, level).stream().filter(member -> isAlive(member.node())).toList();
+        return counted(table, key, level).stream()
+                .filter(member -> isAlive(member.node()))
+                .toList();
     }
 
     private List<Member> counted(TableEntry table, Bytes key, Level level) {
         List<Member> holders = holders(table, key);
         if (!isLocal(level)) return holders;
-        return holders.stream().filter(member -> regionOf(member.node()).equals(regionOf(view.self()))).toList();
+        return holders.stream()
+                .filter(member -> regionOf(member.node()).equals(regionOf(view.self())))
+                .toList();
     }
 
     /// The replica that counts an increment: this node's, else the one that took the last write.
@@ -69,7 +91,8 @@ final class LiveReplicas {
         List<Member> alive = alive(table, key, level);
         for (Member member : alive) if (member.node().equals(view.self())) return member.replica();
         Optional<NodeId> last = shard(table, key).flatMap(shard -> view.leader(shard.shard()));
-        for (Member member : alive) if (last.equals(Optional.of(member.node()))) return member.replica();
+        for (Member member : alive)
+            if (last.equals(Optional.of(member.node()))) return member.replica();
         return alive.isEmpty() ? ReplicaId.NONE : alive.getFirst().replica();
     }
 
@@ -85,7 +108,9 @@ final class LiveReplicas {
     }
 
     private boolean isLocal(Level level) {
-        return (level == Level.LOCAL_QUORUM || level == Level.LOCAL_ONE) && hasRegions && !regionOf(view.self()).isEmpty();
+        return (level == Level.LOCAL_QUORUM || level == Level.LOCAL_ONE)
+                && hasRegions
+                && !regionOf(view.self()).isEmpty();
     }
 
     boolean isAlive(NodeId id) {

@@ -1,5 +1,12 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cell;
+import io.capstan.core.cell.Cells;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
 /// The values of a row that are neither deleted nor expired, its marker included.
 public record LiveRow(Bytes clustering, Cells cells) {
     public static final LiveRow NONE = new LiveRow(Bytes.EMPTY, Cells.NONE);
@@ -20,6 +27,8 @@ public record LiveRow(Bytes clustering, Cells cells) {
 
     /// The sum of the totals of a counter's coordinators; empty if it has no value.
     public OptionalLong counter(int column) {
-        return elements(column).stream().mapToLong(cell -> cell.value().longAt(0)).reduce(Long::sum);
+        return elements(column).stream()
+                .mapToLong(cell -> cell.value().longAt(0))
+                .reduce(Long::sum);
     }
 }

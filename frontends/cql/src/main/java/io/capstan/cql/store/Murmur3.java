@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+
 /// The token of a partition key, as Cassandra and its drivers compute it: the first half of
 /// MurmurHash3 (x64, 128 bits, seed 0), except that the bytes of the last block count as signed.
 public final class Murmur3 {

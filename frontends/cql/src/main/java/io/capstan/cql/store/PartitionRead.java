@@ -1,5 +1,15 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.RequestLimits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
 /// Reads slices of one partition, page by page. Deleted rows count towards the limit of a page, so
 /// it goes on, with larger pages, until the visitor has enough live ones.
 final class PartitionRead {
@@ -20,7 +30,13 @@ final class PartitionRead {
 
     private int limit;
 
-    PartitionRead(TableRequests requests, RowQuery.Partition query, Level level, int expectedRows, RowAssembler rows, Consumer<StoreOutcome> done) {
+    PartitionRead(
+            TableRequests requests,
+            RowQuery.Partition query,
+            Level level,
+            int expectedRows,
+            RowAssembler rows,
+            Consumer<StoreOutcome> done) {
         this.requests = requests;
         this.query = query;
         this.level = level;
@@ -36,7 +52,9 @@ final class PartitionRead {
             for (Slice slice : query.reversed() ? query.slices().reversed() : query.slices())
                 addStorable(after == null ? slice : rest(slice, after));
         boolean isOver = after != null && (!query.table().clustered() || slices.isEmpty());
-        if (isOver || query.partitionKey().length() + CellKeys.HEADER_BYTES > RequestLimits.MAX_KEY_BYTES) {
+        if (isOver
+                || query.partitionKey().length() + CellKeys.HEADER_BYTES
+                        > RequestLimits.MAX_KEY_BYTES) {
             done.accept(StoreOutcome.DONE);
             return;
         }
@@ -47,8 +65,12 @@ final class PartitionRead {
     /// No row has a key beyond the limit, so a longer bound can be cut.
     private void addStorable(Slice slice) {
         int room = RequestLimits.MAX_KEY_BYTES - head.length();
-        if (slice.isEmpty() || (slice.isOneRow() && slice.from().length() > room) || room < 0) return;
-        Slice cut = slice.isOneRow() ? slice : new Slice(cut(slice.from(), room), cut(slice.until(), room));
+        if (slice.isEmpty() || (slice.isOneRow() && slice.from().length() > room) || room < 0)
+            return;
+        Slice cut =
+                slice.isOneRow()
+                        ? slice
+                        : new Slice(cut(slice.from(), room), cut(slice.until(), room));
         if (!cut.isEmpty()) slices.add(cut);
     }
 
@@ -60,10 +82,13 @@ final class PartitionRead {
     private Slice rest(Slice slice, Bytes clustering) {
         if (query.reversed()) {
             if (clustering.isEmpty()) return slice;
-            boolean endsBefore = !slice.until().isEmpty() && slice.until().compareTo(clustering) <= 0;
+            boolean endsBefore =
+                    !slice.until().isEmpty() && slice.until().compareTo(clustering) <= 0;
             return endsBefore ? slice : new Slice(slice.from(), clustering);
         }
-        return slice.from().compareTo(clustering) > 0 ? slice : new Slice(clustering.concat(ZERO), slice.until());
+        return slice.from().compareTo(clustering) > 0
+                ? slice
+                : new Slice(clustering.concat(ZERO), slice.until());
     }
 
     private void fetch(TableEntry table) {
@@ -80,23 +105,38 @@ final class PartitionRead {
     }
 
     private void fetchRows(TableEntry table, List<Bytes> keys) {
-        requests.read(table, head, new Query.Get(keys), level, page -> {
-            page.rows().forEach(rows::add);
-            if (page.continuation().isEmpty() || !rows.wantsRows()) advance(table);
-            else fetchRows(table, keys.subList(keys.indexOf(page.continuation()), keys.size()));
-        }, done);
+        requests.read(
+                table,
+                head,
+                new Query.Get(keys),
+                level,
+                page -> {
+                    page.rows().forEach(rows::add);
+                    if (page.continuation().isEmpty() || !rows.wantsRows()) advance(table);
+                    else
+                        fetchRows(
+                                table,
+                                keys.subList(keys.indexOf(page.continuation()), keys.size()));
+                },
+                done);
     }
 
     private void fetchRange(TableEntry table, Slice slice) {
-        requests.read(table, head, new Query.Slice(head, slice.from(), slice.until(), limit, query.reversed()), level, page -> {
-            page.rows().forEach(rows::add);
-            if (!page.continuation().isEmpty()) {
-                Slice rest = rest(slice, CellKeys.clusteringOf(page.continuation()));
-                if (!rest.isEmpty()) slices.addFirst(rest);
-                limit = larger(limit);
-            }
-            advance(table);
-        }, done);
+        requests.read(
+                table,
+                head,
+                new Query.Slice(head, slice.from(), slice.until(), limit, query.reversed()),
+                level,
+                page -> {
+                    page.rows().forEach(rows::add);
+                    if (!page.continuation().isEmpty()) {
+                        Slice rest = rest(slice, CellKeys.clusteringOf(page.continuation()));
+                        if (!rest.isEmpty()) slices.addFirst(rest);
+                        limit = larger(limit);
+                    }
+                    advance(table);
+                },
+                done);
     }
 
     static int larger(int limit) {

@@ -1,5 +1,12 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cell;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /// The changes of one statement or batch to one partition. They take effect together.
 ///
 /// Assigning a collection is a [Cell#columnDeletion] one microsecond earlier, and its elements.

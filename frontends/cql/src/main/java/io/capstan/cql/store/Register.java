@@ -1,5 +1,17 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import java.time.Duration;
+import java.util.List;
+
 /// What the register of a partition holds: the timestamp of its last conditional write, and that
 /// write until a majority is known to have it. The timestamps of one register rise.
 ///
@@ -15,18 +27,31 @@ record Register(long timestamp, List<RowWrite> pending, HybridTime version) {
         if (rows.isEmpty()) return NONE;
         Row row = rows.getFirst();
         RowWrite.Stored stored = RowWrite.Stored.decode(row.value());
-        return stored == null ? new Register(Long.MIN_VALUE, List.of(), row.version()) : new Register(stored.time(), stored.writes(), row.version());
+        return stored == null
+                ? new Register(Long.MIN_VALUE, List.of(), row.version())
+                : new Register(stored.time(), stored.writes(), row.version());
     }
 
     /// Replaces exactly this state.
     Command replaceBy(Bytes key, Bytes value, Expiry expiry) {
-        Condition unchanged = version.equals(HybridTime.ZERO) ? new Condition.Absent(key) : new Condition.VersionIs(key, version);
-        return Requests.operation(List.of(unchanged), List.of(new Mutation.Put(key, value, Bytes.EMPTY, expiry)));
+        Condition unchanged =
+                version.equals(HybridTime.ZERO)
+                        ? new Condition.Absent(key)
+                        : new Condition.VersionIs(key, version);
+        return Requests.operation(
+                List.of(unchanged), List.of(new Mutation.Put(key, value, Bytes.EMPTY, expiry)));
     }
 
     /// Notes that a majority has the pending write, unless the register has changed.
     void clear(TableRequests requests, TableEntry registers, Bytes key, Runnable then) {
         Bytes value = new RowWrite.Stored(timestamp, List.of()).encode();
-        requests.submit(registers, key, replaceBy(key, value, new Expiry.After(LIFETIME)), Level.SERIAL, StoreOutcome.Step.CAS, _ -> then.run(), _ -> then.run());
+        requests.submit(
+                registers,
+                key,
+                replaceBy(key, value, new Expiry.After(LIFETIME)),
+                Level.SERIAL,
+                StoreOutcome.Step.CAS,
+                _ -> then.run(),
+                _ -> then.run());
     }
 }

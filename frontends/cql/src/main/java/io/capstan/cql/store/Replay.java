@@ -1,5 +1,23 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.serving.cluster.ClusterView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
 /// Completes what gateways have begun and left: logged batches, and conditional writes that were
 /// chosen. It must happen long before a later deletion of their rows is forgotten.
 ///
@@ -36,22 +54,30 @@ final class Replay {
     private void replayBatches() {
         Optional<TableEntry> log = view.table(BatchLog.TABLE);
         log.ifPresent(this::growWithCluster);
-        scanAll(log.stream().toList(), this::replayBatch, () -> requests.after(BATCH_INTERVAL, this::replayBatches));
+        scanAll(
+                log.stream().toList(),
+                this::replayBatch,
+                () -> requests.after(BATCH_INTERVAL, this::replayBatches));
     }
 
     private void growWithCluster(TableEntry log) {
         CellTables tables = new CellTables(requests);
-        if (log.policy().replicas() < Math.min(BatchLog.REPLICATION.replicas(), view.nodes().size()))
+        if (log.policy().replicas()
+                < Math.min(BatchLog.REPLICATION.replicas(), view.nodes().size()))
             tables.alter(log, tables.spread(BatchLog.REPLICATION), _ -> {});
     }
 
     private void replayBatch(TableEntry log, Row row, Runnable then) {
         RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
         if (batch == null || !isOld(batch.time())) then.run();
-        else complete(batch.writes(), () -> {
-            new BatchLog(requests).delete(log, row.key());
-            then.run();
-        }, then);
+        else
+            complete(
+                    batch.writes(),
+                    () -> {
+                        new BatchLog(requests).delete(log, row.key());
+                        then.run();
+                    },
+                    then);
     }
 
     /// The table of registers is younger than its table, so a catalog that has only it is not late.
@@ -63,7 +89,10 @@ final class Replay {
             if (needed.contains(table.name())) tables.add(table);
             else requests.cluster().dropTable(table, _ -> {});
         }
-        scanAll(tables, this::replayRegister, () -> requests.after(REGISTER_INTERVAL, this::replayRegisters));
+        scanAll(
+                tables,
+                this::replayRegister,
+                () -> requests.after(REGISTER_INTERVAL, this::replayRegisters));
     }
 
     /// One replica may show a write that was never chosen, so the register is read again.
@@ -72,11 +101,21 @@ final class Replay {
             then.run();
             return;
         }
-        requests.read(table, row.key(), Requests.get(row.key()), Level.SERIAL, found -> {
-            Register register = Register.of(found.rows());
-            if (register.pending().isEmpty()) then.run();
-            else complete(register.pending(), () -> register.clear(requests, table, row.key(), then), then);
-        }, _ -> then.run());
+        requests.read(
+                table,
+                row.key(),
+                Requests.get(row.key()),
+                Level.SERIAL,
+                found -> {
+                    Register register = Register.of(found.rows());
+                    if (register.pending().isEmpty()) then.run();
+                    else
+                        complete(
+                                register.pending(),
+                                () -> register.clear(requests, table, row.key(), then),
+                                then);
+                },
+                _ -> then.run());
     }
 
     private boolean isOld(long millis) {
@@ -84,7 +123,12 @@ final class Replay {
     }
 
     private void complete(List<RowWrite> writes, Runnable completed, Runnable failed) {
-        new RowWriter(requests).complete(writes, Level.QUORUM, outcome -> (outcome instanceof StoreOutcome.Done ? completed : failed).run());
+        new RowWriter(requests)
+                .complete(
+                        writes,
+                        Level.QUORUM,
+                        outcome ->
+                                (outcome instanceof StoreOutcome.Done ? completed : failed).run());
     }
 
     /// Shard by shard, so that one without live replicas does not hide the others.
@@ -97,13 +141,26 @@ final class Replay {
     }
 
     private void scan(TableEntry table, KeyRange keys, Bytes after, RowTask task, Runnable then) {
-        requests.read(table, keys.from(), new Query.Scan(keys.from(), keys.until(), PAGE_ROWS, after), Level.ONE,
-                page -> inTurn(page.rows().iterator(), (row, next) -> task.run(table, row, next), page.continuation().isEmpty() ? then : () -> scan(table, keys, page.continuation(), task, then)),
+        requests.read(
+                table,
+                keys.from(),
+                new Query.Scan(keys.from(), keys.until(), PAGE_ROWS, after),
+                Level.ONE,
+                page ->
+                        inTurn(
+                                page.rows().iterator(),
+                                (row, next) -> task.run(table, row, next),
+                                page.continuation().isEmpty()
+                                        ? then
+                                        : () -> scan(table, keys, page.continuation(), task, then)),
                 _ -> then.run());
     }
 
     private <T> void inTurn(Iterator<T> items, BiConsumer<T, Runnable> step, Runnable then) {
-        if (items.hasNext()) step.accept(items.next(), () -> requests.node().loop().execute(() -> inTurn(items, step, then)));
+        if (items.hasNext())
+            step.accept(
+                    items.next(),
+                    () -> requests.node().loop().execute(() -> inTurn(items, step, then)));
         else then.run();
     }
 }

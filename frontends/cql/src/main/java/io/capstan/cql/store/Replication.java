@@ -1,5 +1,8 @@
 package io.capstan.cql.store;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /// How many replicas a keyspace asks for. `byRegion` is empty for `SimpleStrategy`.
 public record Replication(int replicas, SortedMap<String, Integer> byRegion) {
     public static Replication of(int replicas) {

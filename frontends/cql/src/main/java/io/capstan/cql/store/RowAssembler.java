@@ -1,5 +1,11 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cell;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.cell.Cells;
+import io.capstan.core.request.Row;
+
 /// Turns stored rows, which come head first, into live ones for a [RowVisitor]. It applies the
 /// deletions of the head, because the head and a row may have come from different replicas.
 final class RowAssembler {
@@ -59,11 +65,13 @@ final class RowAssembler {
     private void noteTimestamps(Cells cells) {
         long near = (nowSeconds + 2) * 1_000_000;
         for (Cell cell : cells.all())
-            if (cell.timestamp() <= near) newestTimestamp = Math.max(newestTimestamp, cell.timestamp());
+            if (cell.timestamp() <= near)
+                newestTimestamp = Math.max(newestTimestamp, cell.timestamp());
     }
 
     void endPartition() {
-        if (!hasShownRow && wantsRows() && !statics.isEmpty()) next = visitor.visit(partitionKey, statics, null);
+        if (!hasShownRow && wantsRows() && !statics.isEmpty())
+            next = visitor.visit(partitionKey, statics, null);
         hasShownRow = true;
     }
 

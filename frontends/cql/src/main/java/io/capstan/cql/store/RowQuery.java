@@ -1,5 +1,11 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.shard.KeyRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// Which rows to read. With `after`, the read goes on behind a row that an earlier one has shown.
 public sealed interface RowQuery {
     StoredTable table();
@@ -18,12 +24,13 @@ public sealed interface RowQuery {
             implements RowQuery {}
 
     /// The partitions with tokens from `first` to `last`, both included, in their order.
-    record Tokens(StoredTable table, long first, long last, @Nullable Position after) implements RowQuery {
-/// Their stored keys; the range must not be empty.
-KeyRange keys() {
-return new KeyRange(CellKeys.before(first),  CellKeys.before(last).prefixEnd());
-}
-}
+    record Tokens(StoredTable table, long first, long last, @Nullable Position after)
+            implements RowQuery {
+        /// Their stored keys; the range must not be empty.
+        KeyRange keys() {
+            return new KeyRange(CellKeys.before(first), CellKeys.before(last).prefixEnd());
+        }
+    }
 
     /// Those rows of `range` that have a live cell with this term, in their order; for a static
     /// cell, all rows of its partition.

@@ -1,6 +1,9 @@
 package io.capstan.cql.store;
 
+import io.capstan.serving.session.User;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the rows of CQL's tables. Calls and callbacks happen on the gateway's loop;
 /// every call ends in one [StoreOutcome], possibly before it returns.
@@ -20,7 +23,10 @@ public interface RowStore {
     /// Writes the updates, of which each is atomic. If they are `logged`, and one takes effect, all
     /// do sooner or later.
     void write(
-            List<PartitionUpdate> updates, boolean logged, Level level, Consumer<StoreOutcome> done);
+            List<PartitionUpdate> updates,
+            boolean logged,
+            Level level,
+            Consumer<StoreOutcome> done);
 
     /// Shows the visitor the live rows, until it has enough. `expectedRows` says how many to fetch
     /// at first. Only a [RowQuery.Partition] may be read at a serial level.

@@ -1,5 +1,8 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import org.jspecify.annotations.Nullable;
+
 /// Receives the rows of a read, in their order. It must not throw.
 @FunctionalInterface
 public interface RowVisitor {

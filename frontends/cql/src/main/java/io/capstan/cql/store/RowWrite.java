@@ -1,5 +1,21 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cell;
+import io.capstan.core.cell.CellKeys;
+import io.capstan.core.cell.Cells;
+import io.capstan.core.cell.Increments;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /// Encoded cells for rows of one partition, as many as one request takes. Writing them again
 /// changes nothing, unless they are increments.
 record RowWrite(String table, Role role, List<Mutation.Put> rows) {
@@ -22,7 +38,10 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
         for (PartitionUpdate update : updates) {
             Bytes head = headOf(update.partitionKey());
             List<Mutation.Put> rows = new ArrayList<>(update.rows().size());
-            IndexEntries entries = update.table().indexes().isEmpty() ? null : new IndexEntries(update.table().indexes());
+            IndexEntries entries =
+                    update.table().indexes().isEmpty()
+                            ? null
+                            : new IndexEntries(update.table().indexes());
             boolean counts = false;
             for (Map.Entry<Bytes, List<Cell>> row : update.rows().entrySet()) {
                 Bytes key = row.getKey().isEmpty() ? head : head.concat(row.getKey());
@@ -41,33 +60,41 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
         return CellKeys.head(Murmur3.token(partitionKey), partitionKey);
     }
 
-    static void addInParts(String table, Role role, List<Mutation.Put> rows, List<RowWrite> writes) {
+    static void addInParts(
+            String table, Role role, List<Mutation.Put> rows, List<RowWrite> writes) {
         int from = 0;
         long bytes = 0;
         for (int i = 0; i < rows.size(); i++) {
             int size = rows.get(i).key().length() + rows.get(i).value().length();
-            if (i > from && (i - from == Command.MAX_PARTS || bytes + size > RequestLimits.MAX_REQUEST_BYTES / 2)) {
+            if (i > from
+                    && (i - from == Command.MAX_PARTS
+                            || bytes + size > RequestLimits.MAX_REQUEST_BYTES / 2)) {
                 writes.add(new RowWrite(table, role, rows.subList(from, i)));
                 from = i;
                 bytes = 0;
             }
             bytes += size;
         }
-        if (from < rows.size()) writes.add(new RowWrite(table, role, from == 0 ? rows : rows.subList(from, rows.size())));
+        if (from < rows.size())
+            writes.add(
+                    new RowWrite(table, role, from == 0 ? rows : rows.subList(from, rows.size())));
     }
 
     /// Why one of the writes can never succeed; null if there is no such reason.
     static StoreOutcome.@Nullable Invalid refusal(List<RowWrite> writes) {
         for (RowWrite write : writes)
             for (Mutation.Put row : write.rows) {
-                if (row.key().length() > RequestLimits.MAX_KEY_BYTES) return tooLong("Key", row.key(), RequestLimits.MAX_KEY_BYTES);
-                if (row.value().length() > RequestLimits.MAX_VALUE_BYTES) return tooLong("Row", row.value(), RequestLimits.MAX_VALUE_BYTES);
+                if (row.key().length() > RequestLimits.MAX_KEY_BYTES)
+                    return tooLong("Key", row.key(), RequestLimits.MAX_KEY_BYTES);
+                if (row.value().length() > RequestLimits.MAX_VALUE_BYTES)
+                    return tooLong("Row", row.value(), RequestLimits.MAX_VALUE_BYTES);
             }
         return null;
     }
 
     static StoreOutcome.Invalid tooLong(String what, Bytes bytes, int most) {
-        return new StoreOutcome.Invalid(what + " length of " + bytes.length() + " is longer than maximum of " + most);
+        return new StoreOutcome.Invalid(
+                what + " length of " + bytes.length() + " is longer than maximum of " + most);
     }
 
     /// As batches and registers store them, with a time whose meaning is theirs.
@@ -101,7 +128,8 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
             int role = in.u8();
             List<Mutation.Put> rows = new ArrayList<>();
             for (int i = in.count(); i > 0; i--) rows.add(new Mutation.Put(in.bytes(), in.bytes()));
-            if (role > Role.INDEX_ENTRIES.ordinal() || rows.isEmpty()) throw new MalformedDataException("not a stored write");
+            if (role > Role.INDEX_ENTRIES.ordinal() || rows.isEmpty())
+                throw new MalformedDataException("not a stored write");
             return new RowWrite(table, Role.values()[role], rows);
         }
     }

@@ -1,5 +1,17 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.cell.Cells;
+import io.capstan.core.cell.Increments;
+import io.capstan.core.request.Mutation;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /// Sends [RowWrite]s: first the entries of indexes, then the rows. So a row that is written has its
 /// entries; an entry without its row does no harm.
 record RowWriter(TableRequests requests) {
@@ -10,13 +22,20 @@ record RowWriter(TableRequests requests) {
     @Nullable StoreOutcome shortage(List<RowWrite> writes, Level level) {
         for (RowWrite write : writes) {
             TableEntry table = requests.node().view().table(write.table()).orElse(null);
-            StoreOutcome shortage = table == null ? null : requests.replicas().shortage(table, write.firstKey(), level);
+            StoreOutcome shortage =
+                    table == null
+                            ? null
+                            : requests.replicas().shortage(table, write.firstKey(), level);
             if (shortage != null) return shortage;
         }
         return null;
     }
 
-    void write(List<RowWrite> writes, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
+    void write(
+            List<RowWrite> writes,
+            Level level,
+            StoreOutcome.Step step,
+            Consumer<StoreOutcome> done) {
         if (writes.size() == 1) send(writes.getFirst(), level, step, done);
         else writeAll(writes, level, step, false, done);
     }
@@ -27,33 +46,77 @@ record RowWriter(TableRequests requests) {
         writeAll(writes, level, StoreOutcome.Step.SIMPLE, true, done);
     }
 
-    private void writeAll(List<RowWrite> writes, Level level, StoreOutcome.Step step, boolean skipsHopeless, Consumer<StoreOutcome> done) {
-        List<RowWrite> entries = writes.stream().filter(write -> write.role() == RowWrite.Role.INDEX_ENTRIES).toList();
-        List<RowWrite> rows = writes.stream().filter(write -> write.role() != RowWrite.Role.INDEX_ENTRIES).toList();
-        new Parts(entries, level, step, skipsHopeless, indexed -> {
-            if (indexed instanceof StoreOutcome.Done) new Parts(rows, level, step, skipsHopeless, done).start();
-            else done.accept(indexed);
-        }).start();
+    private void writeAll(
+            List<RowWrite> writes,
+            Level level,
+            StoreOutcome.Step step,
+            boolean skipsHopeless,
+            Consumer<StoreOutcome> done) {
+        List<RowWrite> entries =
+                writes.stream()
+                        .filter(write -> write.role() == RowWrite.Role.INDEX_ENTRIES)
+                        .toList();
+        List<RowWrite> rows =
+                writes.stream()
+                        .filter(write -> write.role() != RowWrite.Role.INDEX_ENTRIES)
+                        .toList();
+        new Parts(
+                        entries,
+                        level,
+                        step,
+                        skipsHopeless,
+                        indexed -> {
+                            if (indexed instanceof StoreOutcome.Done)
+                                new Parts(rows, level, step, skipsHopeless, done).start();
+                            else done.accept(indexed);
+                        })
+                .start();
     }
 
-    private void send(RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-        requests.withTable(write.table(), table -> requests.submit(table, write.firstKey(), Requests.operation(List.of(), puts(table, write, level)), level, step, _ -> done.accept(StoreOutcome.DONE), done), done);
+    private void send(
+            RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
+        requests.withTable(
+                write.table(),
+                table ->
+                        requests.submit(
+                                table,
+                                write.firstKey(),
+                                Requests.operation(List.of(), puts(table, write, level)),
+                                level,
+                                step,
+                                _ -> done.accept(StoreOutcome.DONE),
+                                done),
+                done);
     }
 
     private List<Mutation> puts(TableEntry table, RowWrite write, Level level) {
         if (write.role() != RowWrite.Role.INCREMENTS) return List.copyOf(write.rows());
-        Bytes context = Increments.context(requests.replicas().coordinator(table, write.firstKey(), level));
-        return write.rows().stream().<Mutation>map(row -> Increments.areIn(Cells.decode(row.value())) ? new Mutation.Put(row.key(), row.value(), context) : row).toList();
+        Bytes context =
+                Increments.context(requests.replicas().coordinator(table, write.firstKey(), level));
+        return write.rows().stream()
+                .<Mutation>map(row ->
+                        Increments.areIn(Cells.decode(row.value()))
+                                ? new Mutation.Put(row.key(), row.value(), context)
+                                : row)
+                .toList();
     }
 
     /// The same failure for a call of which another part has, or may have, taken effect.
-    static StoreOutcome.Timeout uncertain(StoreOutcome failure, Level level, StoreOutcome.Step step) {
+    static StoreOutcome.Timeout uncertain(
+            StoreOutcome failure, Level level, StoreOutcome.Step step) {
         return switch (failure) {
-            case StoreOutcome.Timeout timeout -> new StoreOutcome.Timeout(level, timeout.received(), timeout.required(), step, timeout.reason());
-            case StoreOutcome.Unavailable few -> new StoreOutcome.Timeout(level, few.alive(), few.required(), step, "too few replicas are alive");
-            case StoreOutcome.Overloaded(String message) -> new StoreOutcome.Timeout(level, 0, 1, step, message);
-            case StoreOutcome.Invalid(String message) -> new StoreOutcome.Timeout(level, 0, 1, step, message);
-            case StoreOutcome.TableMissing(String table) -> new StoreOutcome.Timeout(level, 0, 1, step, "table " + table + " was dropped");
+            case StoreOutcome.Timeout timeout ->
+                    new StoreOutcome.Timeout(
+                            level, timeout.received(), timeout.required(), step, timeout.reason());
+            case StoreOutcome.Unavailable few ->
+                    new StoreOutcome.Timeout(
+                            level, few.alive(), few.required(), step, "too few replicas are alive");
+            case StoreOutcome.Overloaded(String message) ->
+                    new StoreOutcome.Timeout(level, 0, 1, step, message);
+            case StoreOutcome.Invalid(String message) ->
+                    new StoreOutcome.Timeout(level, 0, 1, step, message);
+            case StoreOutcome.TableMissing(String table) ->
+                    new StoreOutcome.Timeout(level, 0, 1, step, "table " + table + " was dropped");
             case StoreOutcome.Done _ -> throw Invariant.violation("a success is not uncertain");
         };
     }
@@ -69,7 +132,12 @@ record RowWriter(TableRequests requests) {
         private boolean mayHaveWritten;
         private @Nullable StoreOutcome failure;
 
-        Parts(List<RowWrite> writes, Level level, StoreOutcome.Step step, boolean skipsHopeless, Consumer<StoreOutcome> done) {
+        Parts(
+                List<RowWrite> writes,
+                Level level,
+                StoreOutcome.Step step,
+                boolean skipsHopeless,
+                Consumer<StoreOutcome> done) {
             unsent = writes.iterator();
             this.level = level;
             this.step = step;
@@ -92,12 +160,14 @@ record RowWriter(TableRequests requests) {
 
         private void ended(RowWrite write, StoreOutcome outcome) {
             inFlight--;
-            mayHaveWritten |= outcome instanceof StoreOutcome.Done || outcome instanceof StoreOutcome.Timeout;
+            mayHaveWritten |=
+                    outcome instanceof StoreOutcome.Done || outcome instanceof StoreOutcome.Timeout;
             boolean isPassedOver =
                     outcome instanceof StoreOutcome.TableMissing
                             ? skipsHopeless || write.role() == RowWrite.Role.INDEX_ENTRIES
                             : skipsHopeless && outcome instanceof StoreOutcome.Invalid;
-            if (failure == null && !isPassedOver && !(outcome instanceof StoreOutcome.Done)) failure = outcome;
+            if (failure == null && !isPassedOver && !(outcome instanceof StoreOutcome.Done))
+                failure = outcome;
             start();
         }
     }

@@ -1,5 +1,17 @@
 package io.capstan.cql.store;
 
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.request.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
 /// One conditional write or serial read of a partition. Its [Register], a row with a Paxos of its
 /// own, orders them:
 ///
@@ -37,7 +49,14 @@ final class SerialOperation {
     private Runnable release = () -> {};
     private int attempts;
 
-    SerialOperation(TableRequests requests, TableEntry registers, RowQuery.Partition query, int maxRows, Decider decider, Levels levels, Consumer<StoreOutcome> done) {
+    SerialOperation(
+            TableRequests requests,
+            TableEntry registers,
+            RowQuery.Partition query,
+            int maxRows,
+            Decider decider,
+            Levels levels,
+            Consumer<StoreOutcome> done) {
         this.requests = requests;
         this.registers = registers;
         this.query = query;
@@ -59,7 +78,13 @@ final class SerialOperation {
     }
 
     private void readRegister(Consumer<Register> then) {
-        requests.read(registers, key, Requests.get(key), levels.serial, found -> then.accept(Register.of(found.rows())), this::fail);
+        requests.read(
+                registers,
+                key,
+                Requests.get(key),
+                levels.serial,
+                found -> then.accept(Register.of(found.rows())),
+                this::fail);
     }
 
     private void completePending(Register register) {
@@ -68,34 +93,55 @@ final class SerialOperation {
             readRows(register);
             return;
         }
-        new RowWriter(requests).complete(register.pending(), Level.QUORUM, outcome -> {
-            if (!(outcome instanceof StoreOutcome.Done)) {
-                fail(outcome);
-                return;
-            }
-            queue.completed = register;
-            readRows(register);
-        });
+        new RowWriter(requests)
+                .complete(
+                        register.pending(),
+                        Level.QUORUM,
+                        outcome -> {
+                            if (!(outcome instanceof StoreOutcome.Done)) {
+                                fail(outcome);
+                                return;
+                            }
+                            queue.completed = register;
+                            readRows(register);
+                        });
     }
 
     private void readRows(Register register) {
         List<LiveRow> rows = new ArrayList<>();
         LiveRow[] statics = {LiveRow.NONE};
-        RowAssembler assembler = new RowAssembler(query.table().clustered(), requests.nowSeconds(), (_, itsStatics, row) -> {
-            statics[0] = itsStatics;
-            if (row != null) rows.add(row);
-            return rows.size() < maxRows ? RowVisitor.Next.ROW : RowVisitor.Next.STOP;
-        });
-        new PartitionRead(requests, query, Level.QUORUM, maxRows, assembler, outcome -> {
-            if (outcome instanceof StoreOutcome.Done) decide(register, statics[0], rows, assembler.newestTimestamp());
-            else fail(outcome);
-        }).start();
+        RowAssembler assembler =
+                new RowAssembler(
+                        query.table().clustered(),
+                        requests.nowSeconds(),
+                        (_, itsStatics, row) -> {
+                            statics[0] = itsStatics;
+                            if (row != null) rows.add(row);
+                            return rows.size() < maxRows
+                                    ? RowVisitor.Next.ROW
+                                    : RowVisitor.Next.STOP;
+                        });
+        new PartitionRead(
+                        requests,
+                        query,
+                        Level.QUORUM,
+                        maxRows,
+                        assembler,
+                        outcome -> {
+                            if (outcome instanceof StoreOutcome.Done)
+                                decide(register, statics[0], rows, assembler.newestTimestamp());
+                            else fail(outcome);
+                        })
+                .start();
     }
 
     /// The clock has only milliseconds, so the write also follows the plain writes that it has
     /// seen. It leaves room for the deletion of a collection, one microsecond earlier.
     private void decide(Register register, LiveRow statics, List<LiveRow> rows, long newestSeen) {
-        long timestamp = Math.max(1000 * requests.node().loop().wallMillis(), Math.max(register.timestamp(), newestSeen) + 2);
+        long timestamp =
+                Math.max(
+                        1000 * requests.node().loop().wallMillis(),
+                        Math.max(register.timestamp(), newestSeen) + 2);
         List<RowWrite> writes = decider.decide(statics, rows, timestamp);
         if (writes.isEmpty()) confirm(register);
         else propose(register, new RowWrite.Stored(timestamp, writes));
@@ -110,11 +156,24 @@ final class SerialOperation {
 
     private void propose(Register register, RowWrite.Stored write) {
         Bytes value = write.encode();
-        StoreOutcome refusal = value.length() > RequestLimits.MAX_VALUE_BYTES ? RowWrite.tooLong("Conditional update", value, RequestLimits.MAX_VALUE_BYTES) : RowWrite.refusal(write.writes());
-        if (refusal == null) refusal = new RowWriter(requests).shortage(write.writes(), levels.commit);
+        StoreOutcome refusal =
+                value.length() > RequestLimits.MAX_VALUE_BYTES
+                        ? RowWrite.tooLong(
+                                "Conditional update", value, RequestLimits.MAX_VALUE_BYTES)
+                        : RowWrite.refusal(write.writes());
+        if (refusal == null)
+            refusal = new RowWriter(requests).shortage(write.writes(), levels.commit);
         if (refusal != null) finish(refusal);
         else if (requests.isPast(deadlineNanos)) giveUp();
-        else requests.submit(registers, key, register.replaceBy(key, value, Expiry.NONE), levels.serial, StoreOutcome.Step.CAS, answer -> proposed(register, write, answer), this::fail);
+        else
+            requests.submit(
+                    registers,
+                    key,
+                    register.replaceBy(key, value, Expiry.NONE),
+                    levels.serial,
+                    StoreOutcome.Step.CAS,
+                    answer -> proposed(register, write, answer),
+                    this::fail);
     }
 
     private void proposed(Register before, RowWrite.Stored write, Outcome.Done answer) {
@@ -128,15 +187,32 @@ final class SerialOperation {
     }
 
     private void commit(Register chosen) {
-        Level level = switch (levels.commit) {
-            case ALL, EACH_QUORUM -> levels.commit;
-            case TWO, THREE -> levels.commit.ordinal() - Level.ANY.ordinal() > registers.policy().replicas() / 2 ? levels.commit : Level.QUORUM;
-            case ANY, ONE, LOCAL_ONE, QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL -> Level.QUORUM;
-        };
-        new RowWriter(requests).write(chosen.pending(), level, StoreOutcome.Step.SIMPLE, outcome -> {
-            if (outcome instanceof StoreOutcome.Done) queue.completed = chosen;
-            finish(outcome instanceof StoreOutcome.Done ? outcome : RowWriter.uncertain(outcome, levels.commit, StoreOutcome.Step.SIMPLE));
-        });
+        Level level =
+                switch (levels.commit) {
+                    case ALL, EACH_QUORUM -> levels.commit;
+                    case TWO, THREE ->
+                            levels.commit.ordinal() - Level.ANY.ordinal()
+                                            > registers.policy().replicas() / 2
+                                    ? levels.commit
+                                    : Level.QUORUM;
+                    case ANY, ONE, LOCAL_ONE, QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL ->
+                            Level.QUORUM;
+                };
+        new RowWriter(requests)
+                .write(
+                        chosen.pending(),
+                        level,
+                        StoreOutcome.Step.SIMPLE,
+                        outcome -> {
+                            if (outcome instanceof StoreOutcome.Done) queue.completed = chosen;
+                            finish(
+                                    outcome instanceof StoreOutcome.Done
+                                            ? outcome
+                                            : RowWriter.uncertain(
+                                                    outcome,
+                                                    levels.commit,
+                                                    StoreOutcome.Step.SIMPLE));
+                        });
     }
 
     /// After the first time it pauses at random, or gateways could keep overtaking each other.
@@ -146,18 +222,29 @@ final class SerialOperation {
         } else if (attempts++ == 0) {
             completePending(now);
         } else {
-            long millis = Math.floorMod(requests.node().loop().randomLong(), 1L << Math.min(attempts, MAX_PAUSE_DOUBLINGS));
+            long millis =
+                    Math.floorMod(
+                            requests.node().loop().randomLong(),
+                            1L << Math.min(attempts, MAX_PAUSE_DOUBLINGS));
             requests.after(Duration.ofMillis(millis), () -> readRegister(this::completePending));
         }
     }
 
     private void giveUp() {
-        finish(new StoreOutcome.Timeout(levels.serial, 0, registers.policy().replicas() / 2 + 1, levels.step, "too many conditional writes compete for the partition"));
+        finish(
+                new StoreOutcome.Timeout(
+                        levels.serial,
+                        0,
+                        registers.policy().replicas() / 2 + 1,
+                        levels.step,
+                        "too many conditional writes compete for the partition"));
     }
 
     private void fail(StoreOutcome failure) {
-        if (failure instanceof StoreOutcome.Timeout) finish(RowWriter.uncertain(failure, levels.serial, levels.step));
-        else if (failure instanceof StoreOutcome.Unavailable few) finish(new StoreOutcome.Unavailable(levels.serial, few.required(), few.alive()));
+        if (failure instanceof StoreOutcome.Timeout)
+            finish(RowWriter.uncertain(failure, levels.serial, levels.step));
+        else if (failure instanceof StoreOutcome.Unavailable few)
+            finish(new StoreOutcome.Unavailable(levels.serial, few.required(), few.alive()));
         else finish(failure);
     }
 

@@ -1,5 +1,12 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /// Runs this gateway's serial operations on one partition one after another, so that only gateways
 /// compete for its register.
 final class SerialQueues {
@@ -28,7 +35,10 @@ final class SerialQueues {
 
     void add(SerialOperation operation) {
         if (waiting >= MAX_WAITING) {
-            operation.refuse(new StoreOutcome.Overloaded(waiting + " conditional statements are waiting at this node; retry later"));
+            operation.refuse(
+                    new StoreOutcome.Overloaded(
+                            waiting
+                                    + " conditional statements are waiting at this node; retry later"));
             return;
         }
         waiting++;
@@ -41,21 +51,31 @@ final class SerialQueues {
     private void runFirst(Bytes name, Queue queue, boolean followsAtOnce) {
         queue.runs++;
         SerialOperation operation = queue.operations.element();
-        operation.start(queue, followsAtOnce, () -> requests.node().loop().execute(() -> {
-            waiting--;
-            queue.operations.remove();
-            if (!queue.operations.isEmpty()) runFirst(name, queue, true);
-            else if (queue.completed.pending().isEmpty()) queues.remove(name);
-            else clearLater(name, queue, operation.registers, operation.key);
-        }));
+        operation.start(
+                queue,
+                followsAtOnce,
+                () ->
+                        requests.node()
+                                .loop()
+                                .execute(() -> {
+                                    waiting--;
+                                    queue.operations.remove();
+                                    if (!queue.operations.isEmpty()) runFirst(name, queue, true);
+                                    else if (queue.completed.pending().isEmpty())
+                                        queues.remove(name);
+                                    else
+                                        clearLater(name, queue, operation.registers, operation.key);
+                                }));
     }
 
     private void clearLater(Bytes name, Queue queue, TableEntry registers, Bytes key) {
         long runs = queue.runs;
-        requests.after(CLEAR_AFTER, () -> {
-            if (queue.runs != runs) return;
-            queues.remove(name);
-            queue.completed.clear(requests, registers, key, () -> {});
-        });
+        requests.after(
+                CLEAR_AFTER,
+                () -> {
+                    if (queue.runs != runs) return;
+                    queues.remove(name);
+                    queue.completed.clear(requests, registers, key, () -> {});
+                });
     }
 }

@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+
 /// The rows of a partition whose clustering keys are from `from` until before `until`. An empty
 /// bound is open.
 public record Slice(Bytes from, Bytes until) {
@@ -18,6 +20,7 @@ public record Slice(Bytes from, Bytes until) {
     }
 
     boolean isEmpty() {
-        return !until.isEmpty() && (from.compareTo(until) >= 0 || (until.length() == 1 && until.at(0) == 0));
+        return !until.isEmpty()
+                && (from.compareTo(until) >= 0 || (until.length() == 1 && until.at(0) == 0));
     }
 }

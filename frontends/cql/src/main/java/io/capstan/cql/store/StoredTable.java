@@ -1,5 +1,7 @@
 package io.capstan.cql.store;
 
+import java.util.List;
+
 /// What the store must know about a table; `name` is that of its table in the cluster.
 ///
 /// The clustering key of a row is never empty, sorts as its bytes, and is no prefix of another one.

@@ -1,7 +1,27 @@
 package io.capstan.cql.store;
 
-/// Sends single requests to tables by name, at CQL's levels, and says in CQL's terms why one failed.
-/// A request for which too few replicas are alive is not sent.
+import io.capstan.client.ClientRequest;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.Cluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Sends single requests to tables by name, at CQL's levels, and says in CQL's terms why one
+/// failed. A request for which too few replicas are alive is not sent.
 record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
     /// How long one request may take; then it is a timeout.
     static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -17,14 +37,23 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
             found.accept(known.get());
             return;
         }
-        cluster.get(TableId.SYSTEM, Consistency.LINEARIZABLE, CatalogKeys.table(name), outcome -> {
-            if (!(outcome instanceof Outcome.Done done)) failed.accept(unknownHere(name));
-            else if (rowsOf(done).rows().isEmpty()) failed.accept(new StoreOutcome.TableMissing(name));
-            else awaitTable(name, deadlineNanos(), found, failed);
-        });
+        cluster.get(
+                TableId.SYSTEM,
+                Consistency.LINEARIZABLE,
+                CatalogKeys.table(name),
+                outcome -> {
+                    if (!(outcome instanceof Outcome.Done done)) failed.accept(unknownHere(name));
+                    else if (rowsOf(done).rows().isEmpty())
+                        failed.accept(new StoreOutcome.TableMissing(name));
+                    else awaitTable(name, deadlineNanos(), found, failed);
+                });
     }
 
-    private void awaitTable(String name, long untilNanos, Consumer<TableEntry> found, Consumer<StoreOutcome> failed) {
+    private void awaitTable(
+            String name,
+            long untilNanos,
+            Consumer<TableEntry> found,
+            Consumer<StoreOutcome> failed) {
         Optional<TableEntry> known = node.view().table(name);
         if (known.isPresent()) found.accept(known.get());
         else if (isPast(untilNanos)) failed.accept(unknownHere(name));
@@ -32,40 +61,85 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
     }
 
     private static StoreOutcome unknownHere(String name) {
-        return new StoreOutcome.Overloaded("this node does not know table " + name + " yet; retry, or use another node");
+        return new StoreOutcome.Overloaded(
+                "this node does not know table " + name + " yet; retry, or use another node");
     }
 
     /// `key`: one in the first shard that the query reads.
-    void read(TableEntry table, Bytes key, Query query, Level level, Consumer<Result.Rows> found, Consumer<StoreOutcome> failed) {
-        submit(table, key, query, level, StoreOutcome.Step.READ, done -> found.accept(rowsOf(done)), failed);
+    void read(
+            TableEntry table,
+            Bytes key,
+            Query query,
+            Level level,
+            Consumer<Result.Rows> found,
+            Consumer<StoreOutcome> failed) {
+        submit(
+                table,
+                key,
+                query,
+                level,
+                StoreOutcome.Step.READ,
+                done -> found.accept(rowsOf(done)),
+                failed);
     }
 
-    void submit(TableEntry table, Bytes key, Operation operation, Level level, StoreOutcome.Step step, Consumer<Outcome.Done> succeeded, Consumer<StoreOutcome> failed) {
+    void submit(
+            TableEntry table,
+            Bytes key,
+            Operation operation,
+            Level level,
+            StoreOutcome.Step step,
+            Consumer<Outcome.Done> succeeded,
+            Consumer<StoreOutcome> failed) {
         StoreOutcome shortage = replicas.shortage(table, key, level);
         if (shortage != null) {
             failed.accept(shortage);
             return;
         }
-        ClientRequest request = new ClientRequest(table.id(), ShardId.NONE, level.isSerial() ? LINEARIZABLE : EVENTUAL, replicas.count(table, key, level), operation, TraceContext.NONE, DEADLINE);
-        cluster.submit(request, outcome -> {
-            if (outcome instanceof Outcome.Done done) succeeded.accept(done);
-            else failed.accept(failure(table, key, level, step, outcome));
-        });
+        ClientRequest request =
+                new ClientRequest(
+                        table.id(),
+                        ShardId.NONE,
+                        level.isSerial() ? LINEARIZABLE : EVENTUAL,
+                        replicas.count(table, key, level),
+                        operation,
+                        TraceContext.NONE,
+                        DEADLINE);
+        cluster.submit(
+                request,
+                outcome -> {
+                    if (outcome instanceof Outcome.Done done) succeeded.accept(done);
+                    else failed.accept(failure(table, key, level, step, outcome));
+                });
     }
 
-    private StoreOutcome failure(TableEntry table, Bytes key, Level level, StoreOutcome.Step step, Outcome outcome) {
+    private StoreOutcome failure(
+            TableEntry table, Bytes key, Level level, StoreOutcome.Step step, Outcome outcome) {
         int required = replicas.required(table, key, level);
-        int answered = Math.clamp(replicas.alive(table, key, level).size(), 0, Math.max(0, required - 1));
+        int answered =
+                Math.clamp(replicas.alive(table, key, level).size(), 0, Math.max(0, required - 1));
         if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
-            return new StoreOutcome.Timeout(level, answered, required, step, outcome instanceof Outcome.Unknown(String why) ? why : outcome.toString());
+            return new StoreOutcome.Timeout(
+                    level,
+                    answered,
+                    required,
+                    step,
+                    outcome instanceof Outcome.Unknown(String why) ? why : outcome.toString());
         return switch (code) {
             case UNKNOWN_TABLE -> new StoreOutcome.TableMissing(table.name());
-            case KEY_TOO_LARGE, VALUE_TOO_LARGE, VALUE_FULL, TOO_MANY_PARTS, MALFORMED, BELOW_FLOOR -> new StoreOutcome.Invalid(message);
+            case KEY_TOO_LARGE,
+                    VALUE_TOO_LARGE,
+                    VALUE_FULL,
+                    TOO_MANY_PARTS,
+                    MALFORMED,
+                    BELOW_FLOOR ->
+                    new StoreOutcome.Invalid(message);
             case NO_QUORUM, NO_LEADER, NO_ANSWER, LEVEL_UNAVAILABLE, CONTEXT_AHEAD ->
                     step == StoreOutcome.Step.READ && replicas.shortage(table, key, level) == null
                             ? new StoreOutcome.Timeout(level, answered, required, step, message)
                             : new StoreOutcome.Unavailable(level, required, answered);
-            case FORGOTTEN, EXPIRED -> new StoreOutcome.Timeout(level, answered, required, step, message);
+            case FORGOTTEN, EXPIRED ->
+                    new StoreOutcome.Timeout(level, answered, required, step, message);
             default -> new StoreOutcome.Overloaded(message);
         };
     }

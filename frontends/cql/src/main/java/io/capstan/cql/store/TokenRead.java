@@ -1,5 +1,12 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Query;
+import io.capstan.core.shard.KeyRange;
+import java.util.List;
+import java.util.function.Consumer;
+
 /// Reads the partitions in a range of tokens, page by page.
 final class TokenRead {
     private final TableRequests requests;
@@ -10,7 +17,13 @@ final class TokenRead {
     private final KeyRange keys;
     private int limit;
 
-    TokenRead(TableRequests requests, RowQuery.Tokens query, Level level, int expectedRows, RowAssembler rows, Consumer<StoreOutcome> done) {
+    TokenRead(
+            TableRequests requests,
+            RowQuery.Tokens query,
+            Level level,
+            int expectedRows,
+            RowAssembler rows,
+            Consumer<StoreOutcome> done) {
         this.requests = requests;
         this.query = query;
         this.level = level;
@@ -33,11 +46,25 @@ final class TokenRead {
 
     /// A scan that began within a partition would not have its head.
     private void finishPartition(RowQuery.Position after, Bytes head) {
-        var rest = new RowQuery.Partition(query.table(), after.partitionKey(), List.of(Slice.ALL), false, after.clustering());
-        new PartitionRead(requests, rest, level, limit, rows, outcome -> {
-            if (outcome instanceof StoreOutcome.Done && !rows.isStopped()) scanFrom(head.prefixEnd());
-            else done.accept(outcome);
-        }).start();
+        var rest =
+                new RowQuery.Partition(
+                        query.table(),
+                        after.partitionKey(),
+                        List.of(Slice.ALL),
+                        false,
+                        after.clustering());
+        new PartitionRead(
+                        requests,
+                        rest,
+                        level,
+                        limit,
+                        rows,
+                        outcome -> {
+                            if (outcome instanceof StoreOutcome.Done && !rows.isStopped())
+                                scanFrom(head.prefixEnd());
+                            else done.accept(outcome);
+                        })
+                .start();
     }
 
     private void scanFrom(Bytes from) {
@@ -50,15 +77,21 @@ final class TokenRead {
             finish();
             return;
         }
-        requests.read(table, after.isEmpty() ? from : after, new Query.Scan(from, keys.until(), limit, after), level, page -> {
-            page.rows().forEach(rows::add);
-            Bytes last = page.continuation();
-            boolean skipsPartition = !rows.wantsRows() && last.startsWith(rows.head());
-            if (!skipsPartition) limit = PartitionRead.larger(limit);
-            if (rows.isStopped() || last.isEmpty()) finish();
-            else if (skipsPartition) fetch(table, rows.head().prefixEnd(), Bytes.EMPTY);
-            else fetch(table, from, last);
-        }, done);
+        requests.read(
+                table,
+                after.isEmpty() ? from : after,
+                new Query.Scan(from, keys.until(), limit, after),
+                level,
+                page -> {
+                    page.rows().forEach(rows::add);
+                    Bytes last = page.continuation();
+                    boolean skipsPartition = !rows.wantsRows() && last.startsWith(rows.head());
+                    if (!skipsPartition) limit = PartitionRead.larger(limit);
+                    if (rows.isStopped() || last.isEmpty()) finish();
+                    else if (skipsPartition) fetch(table, rows.head().prefixEnd(), Bytes.EMPTY);
+                    else fetch(table, from, last);
+                },
+                done);
     }
 
     private void finish() {

@@ -1,5 +1,5 @@
-/// The rows of CQL's tables: [RowStore] is what statements call, [ClusterRowStore] carries it out on
-/// tables with `conflict=cells`. Keys and values are bytes here; types belong to the callers.
+/// The rows of CQL's tables: [RowStore] is what statements call, [ClusterRowStore] carries it out
+/// on tables with `conflict=cells`. Keys and values are bytes here; types belong to the callers.
 @NullMarked
 package io.capstan.cql.store;
 

@@ -1,9 +1,12 @@
 package io.capstan.replication.quorum.read;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
+import io.capstan.core.version.ConflictRule;
+import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
@@ -59,7 +62,7 @@ final class ReadRepair {
             PendingRead reading, ReplicaId member, @Nullable ReadPage page, ReadPage whole) {
         List<VersionedRow> stale = page == null ? whole.rows() : page.outdatedRows(whole);
         if (state.policy.conflict() == ConflictRule.CELLS) stale = withCellsToKeep(stale, page);
-stale =
+        stale =
                 stale.stream()
                         .filter(row ->
                                 !stabilityTracker.isStableDeletion(row)
@@ -70,19 +73,23 @@ stale =
     }
 
     /// Leaves out the rows that differ only in deleted cells which the member may have removed.
-private List<VersionedRow> withCellsToKeep(List<VersionedRow> stale, @Nullable ReadPage page) {
-if (page == null || stale.isEmpty()) return stale;
-Map<Bytes, List<RowVersion>> held = new LinkedHashMap<>();
-for (VersionedRow row : page.rows()) held.put(row.key(), row.versions());
-return stale.stream().filter(row -> lacksCells(held.get(row.key()), row)).toList();
-}
+    private List<VersionedRow> withCellsToKeep(List<VersionedRow> stale, @Nullable ReadPage page) {
+        if (page == null || stale.isEmpty()) return stale;
+        Map<Bytes, List<RowVersion>> held = new LinkedHashMap<>();
+        for (VersionedRow row : page.rows()) held.put(row.key(), row.versions());
+        return stale.stream().filter(row -> lacksCells(held.get(row.key()), row)).toList();
+    }
 
-private boolean lacksCells(@Nullable List<RowVersion> held, VersionedRow row) {
-if (held == null || !row.versions().containsAll(held)) return true;
-return row.versions().stream().anyMatch(version -> !held.contains(version) && !stabilityTracker.isStableDeletion(new VersionedRow(row.key(), version)));
-}
+    private boolean lacksCells(@Nullable List<RowVersion> held, VersionedRow row) {
+        if (held == null || !row.versions().containsAll(held)) return true;
+        return row.versions().stream()
+                .anyMatch(version ->
+                        !held.contains(version)
+                                && !stabilityTracker.isStableDeletion(
+                                        new VersionedRow(row.key(), version)));
+    }
 
-/// Whether the member holds the deletion, and so may have left it out.
+    /// Whether the member holds the deletion, and so may have left it out.
     private boolean isSkippedDeletion(PendingRead reading, ReplicaId member, VersionedRow row) {
         if (!reading.skipsDeletedRows || !row.values(state.now.hybrid()).isEmpty()) return false;
         DotSet held = stabilityTracker.heldBy(member);
