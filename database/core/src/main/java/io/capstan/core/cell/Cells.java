@@ -161,6 +161,7 @@ public final class Cells {
     }
 
     /// A timestamp or an expiry is written only where it differs from that of the cell before.
+    @SuppressWarnings("EnumOrdinal") // golden bytes keep the order
     public Bytes encode() {
         int size = 16;
         for (Cell cell : cells) size += 6 + cell.element().length() + cell.value().length();

@@ -98,6 +98,7 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
     }
 
     /// As batches and registers store them, with a time whose meaning is theirs.
+    @SuppressWarnings("EnumOrdinal") // golden bytes keep the order
     record Stored(long time, List<RowWrite> writes) {
         Bytes encode() {
             WireWriter out = new WireWriter().u8(FORMAT).i64(time).varint(writes.size());

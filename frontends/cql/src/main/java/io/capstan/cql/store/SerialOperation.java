@@ -190,11 +190,8 @@ final class SerialOperation {
         Level level =
                 switch (levels.commit) {
                     case ALL, EACH_QUORUM -> levels.commit;
-                    case TWO, THREE ->
-                            levels.commit.ordinal() - Level.ANY.ordinal()
-                                            > registers.policy().replicas() / 2
-                                    ? levels.commit
-                                    : Level.QUORUM;
+                    case TWO -> registers.policy().replicas() <= 3 ? Level.TWO : Level.QUORUM;
+                    case THREE -> registers.policy().replicas() <= 5 ? Level.THREE : Level.QUORUM;
                     case ANY, ONE, LOCAL_ONE, QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL ->
                             Level.QUORUM;
                 };
