@@ -70,7 +70,8 @@ final class MergedRowCursor implements AutoCloseable {
     private boolean findKey() {
         Bytes theirs = hasStored && stored != null ? storedKey(stored) : null;
         Bytes change = ours == null ? null : ours.getKey();
-        if (theirs != null && (change == null || direction * theirs.compareTo(change) < 0))
+        if (theirs != null
+                && (change == null || direction * Integer.signum(theirs.compareTo(change)) < 0))
             routingKey = theirs;
         else if (change != null) routingKey = change;
         return theirs != null || change != null;

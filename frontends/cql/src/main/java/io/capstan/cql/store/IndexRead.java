@@ -12,6 +12,7 @@ import io.capstan.core.shard.KeyRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -179,9 +180,7 @@ final class IndexRead {
         if (range != null) cells = cells.merge(Cells.of(Cell.rowDeletion(range.timestamp())));
         noteOutdated(candidate, cells);
         boolean hasTerm =
-                cells.live(nowSeconds).all().stream()
-                        .anyMatch(cell ->
-                                query.term().equals(IndexEntries.termOf(query.index(), key, cell)));
+                cells.live(nowSeconds).all().stream().anyMatch(cell -> hasTerm(key, cell));
         if (!hasTerm || CellKeys.headOf(key).equals(expanded)) return true;
         if (!CellKeys.isHead(key) || !query.table().clustered()) {
             candidate.rows.forEach(rows::add);
@@ -189,6 +188,10 @@ final class IndexRead {
         }
         expand(key);
         return false;
+    }
+
+    private boolean hasTerm(Bytes key, Cell cell) {
+        return Objects.equals(query.term(), IndexEntries.termOf(query.index(), key, cell));
     }
 
     private void expand(Bytes head) {
@@ -220,10 +223,7 @@ final class IndexRead {
             boolean isReplaced =
                     held != null
                             && held.timestamp() > entry.timestamp()
-                            && !query.term()
-                                    .equals(
-                                            IndexEntries.termOf(
-                                                    query.index(), candidate.key, held));
+                            && !hasTerm(candidate.key, held);
             boolean isDeleted =
                     held == null
                             && cells.merge(Cells.of(entry)).find(entry.column(), entry.element())
