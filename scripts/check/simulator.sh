@@ -45,6 +45,9 @@ feeds         2  300 raft --ops 300 --reshard --workload feeds
 feeds         2   30 paxos --ops 300 --reshard --workload feeds
 feeds         2   30 primary_backup --ops 300 --reshard --workload feeds --policy ack=sync
 feeds         1   30 quorum --ops 200 --workload leaderless-feed
+programs      2  300 raft --ops 300 --reshard --workload programs
+programs      2   20 paxos --ops 300 --reshard --workload programs
+programs      2   20 primary_backup --ops 300 --reshard --workload programs --policy ack=sync
 copy          2   25 raft --ops 150 --workload copy
 regions       3   30 raft --ops 300 --workload regions
 overload      2   25 raft --ops 200 --workload overload

@@ -9,6 +9,7 @@ import io.capstan.sim.copy.CopyPlan;
 import io.capstan.sim.copy.LeaderlessFeedPlan;
 import io.capstan.sim.feed.FeedPlan;
 import io.capstan.sim.overload.OverloadPlan;
+import io.capstan.sim.program.ProgramsPlan;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.HealingPlan;
 import io.capstan.sim.simulation.NodesPlan;
@@ -84,7 +85,8 @@ public record SqlPlan(
             return overrides.withWorkload(new LeaderlessFeedPlan());
         if (workload.equals(NearCachePlan.NAME)) return overrides.withWorkload(new NearCachePlan());
         if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
-        if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
+        if (workload.equals(ProgramsPlan.NAME)) return overrides.withWorkload(new ProgramsPlan());
+ if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
         if (workload.equals(OverloadPlan.NAME)) return overrides.withWorkload(new OverloadPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME)

@@ -97,7 +97,8 @@ final class SimOptions {
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
-                            + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
+                            + " 'programs' for shard programs;"
+ + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"
                             + " 'regions' for requests at local_majority.")
