@@ -1,6 +1,5 @@
 package io.capstan.node.host;
 
-import io.capstan.core.policy.PolicyOptions;
 import static io.capstan.node.harness.TestPrograms.APPEND;
 import static io.capstan.node.harness.TestPrograms.GET;
 import static io.capstan.node.harness.TestPrograms.THROW;
@@ -11,6 +10,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.program.Deadline;
 import io.capstan.core.program.Partitions;
 import io.capstan.core.program.RangePrograms;
@@ -23,13 +23,23 @@ import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -165,6 +175,23 @@ final class ShardProgramsTest {
                                                 table,
                                                 new Query.Program(call(GET, "partitn1none"), 50)))))
                 .isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
+    void aProgramWaitsForALockAmongItsKeys() {
+        Attempt holder = Attempt.first(new TransactionId(world.wallMillis(), 1));
+        var lock = new LockRequest(holder, LockMode.EXCLUSIVE, WaitPolicy.WAIT, 100, HybridTime.ZERO);
+        Outcome locked = ask(cluster.request(table, new TransactionQuery.Read(
+                new RowsToRead.Keys(List.of(Bytes.utf8(KEY))), ReadTime.atLeast(HybridTime.ZERO), Optional.of(lock))));
+        assertThat(output(ask(command(call(APPEND, "partitn2key")))).utf8()).isEqualTo("+");
+        Request append = command(call(APPEND, KEY));
+        client.send(cluster.node(), append);
+        world.run(Duration.ofMillis(200));
+        assertThat(client.answer(append)).isEmpty();
+        Request release = cluster.request(table, new TransactionQuery.ReleaseLocks(holder));
+        ask(release.withShard(cluster.shardsOf(table).getFirst().shard(), 0));
+        assertThat(locked).isInstanceOf(Outcome.Done.class);
+        assertThat(output(client.await(append)).utf8()).isEqualTo("+");
     }
 
     @Test
