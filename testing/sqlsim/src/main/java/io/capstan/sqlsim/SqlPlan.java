@@ -86,7 +86,7 @@ public record SqlPlan(
         if (workload.equals(NearCachePlan.NAME)) return overrides.withWorkload(new NearCachePlan());
         if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
         if (workload.equals(ProgramsPlan.NAME)) return overrides.withWorkload(new ProgramsPlan());
- if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
+        if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
         if (workload.equals(OverloadPlan.NAME)) return overrides.withWorkload(new OverloadPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME)

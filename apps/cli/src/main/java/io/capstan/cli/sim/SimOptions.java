@@ -98,7 +98,7 @@ final class SimOptions {
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs;"
- + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
+                            + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"
                             + " 'regions' for requests at local_majority.")

@@ -20,24 +20,29 @@ final class ProgramRowsTest {
     }
 
     private ProgramRun run(KeyRange keys, Consumer<ProgramRows> work) {
-        for (String name : List.of("b", "d", "f")) stored.rows().put(key(name), new Row(key(name), key(name), HybridTime.ZERO));
-        ShardProgram program = (arguments, rows) -> {
-            work.accept(rows);
-            return Bytes.EMPTY;
-        };
+        for (String name : List.of("b", "d", "f"))
+            stored.rows().put(key(name), new Row(key(name), key(name), HybridTime.ZERO));
+        ShardProgram program =
+                (arguments, rows) -> {
+                    work.accept(rows);
+                    return Bytes.EMPTY;
+                };
         return ProgramRun.of(program, Bytes.EMPTY, stored, keys, TIME, ProgramBudget.COMMAND);
     }
 
     @Test
     void scansSeeTheProgramsOwnWritesInBothDirections() {
         List<String> seen = new ArrayList<>();
-        run(KeyRange.ALL, rows -> {
-            for (String name : List.of("a", "b", "e", "g", "h")) rows.put(key(name), key(name + "!"));
-            rows.delete(key("d"));
-            KeyRange range = new KeyRange(key("a"), key("h"));
-            rows.scan(range, row -> seen.add(row.value().utf8()));
-            rows.scanBackward(range, row -> seen.add(row.value().utf8()));
-        });
+        run(
+                KeyRange.ALL,
+                rows -> {
+                    for (String name : List.of("a", "b", "e", "g", "h"))
+                        rows.put(key(name), key(name + "!"));
+                    rows.delete(key("d"));
+                    KeyRange range = new KeyRange(key("a"), key("h"));
+                    rows.scan(range, row -> seen.add(row.value().utf8()));
+                    rows.scanBackward(range, row -> seen.add(row.value().utf8()));
+                });
         assertThat(String.join(" ", seen)).isEqualTo("a! b! e! f g! g! f e! b! a!");
     }
 
@@ -47,19 +52,23 @@ final class ProgramRowsTest {
         assertThat(run(own, rows -> rows.get(key("b")))).isInstanceOf(ProgramRun.Failed.class);
         assertThat(run(own, rows -> rows.delete(key("e")))).isInstanceOf(ProgramRun.Failed.class);
         for (String until : List.of("", "g"))
-            assertThat(run(own, rows -> rows.count(new KeyRange(key("c"), key(until))))).isInstanceOf(ProgramRun.Failed.class);
+            assertThat(run(own, rows -> rows.count(new KeyRange(key("c"), key(until)))))
+                    .isInstanceOf(ProgramRun.Failed.class);
         assertThat(run(own, rows -> rows.count(own))).isInstanceOf(ProgramRun.Returned.class);
     }
 
     @Test
     void aProgramCannotCatchTheEndOfItsBudget() {
-        ProgramRun run = run(KeyRange.ALL, rows -> {
-            try {
-                rows.spend(ProgramBudget.COMMAND.steps() + 1);
-            } catch (RuntimeException stop) {
-                rows.time();
-            }
-        });
+        ProgramRun run =
+                run(
+                        KeyRange.ALL,
+                        rows -> {
+                            try {
+                                rows.spend(ProgramBudget.COMMAND.steps() + 1);
+                            } catch (RuntimeException stop) {
+                                rows.time();
+                            }
+                        });
         assertThat(((ProgramRun.Failed) run).isOverBudget()).isTrue();
     }
 
@@ -68,8 +77,15 @@ final class ProgramRowsTest {
         Deadline deadline = new Deadline(258, 3, 32, key("a"));
         assertThat(deadline.encode().hex()).isEqualTo("01000000000000010203200161");
         assertThat(Deadline.decode(deadline.encode())).contains(deadline);
-        assertThat(Deadline.key(key("12345678x"), key("a")).hex()).isEqualTo("3132333435363738ffff6461");
-        assertThat(new ProgramRows(stored, KeyRange.ALL, HybridTime.ZERO, ProgramBudget.COMMAND).random())
+        assertThat(Deadline.key(key("12345678x"), key("a")).hex())
+                .isEqualTo("3132333435363738ffff6461");
+        assertThat(
+                        new ProgramRows(
+                                        stored,
+                                        KeyRange.ALL,
+                                        HybridTime.ZERO,
+                                        ProgramBudget.COMMAND)
+                                .random())
                 .isEqualTo(0xe220a8397b1dcdafL);
     }
 

@@ -180,9 +180,16 @@ final class ShardProgramsTest {
     @Test
     void aProgramWaitsForALockAmongItsKeys() {
         Attempt holder = Attempt.first(new TransactionId(world.wallMillis(), 1));
-        var lock = new LockRequest(holder, LockMode.EXCLUSIVE, WaitPolicy.WAIT, 100, HybridTime.ZERO);
-        Outcome locked = ask(cluster.request(table, new TransactionQuery.Read(
-                new RowsToRead.Keys(List.of(Bytes.utf8(KEY))), ReadTime.atLeast(HybridTime.ZERO), Optional.of(lock))));
+        var lock =
+                new LockRequest(holder, LockMode.EXCLUSIVE, WaitPolicy.WAIT, 100, HybridTime.ZERO);
+        Outcome locked =
+                ask(
+                        cluster.request(
+                                table,
+                                new TransactionQuery.Read(
+                                        new RowsToRead.Keys(List.of(Bytes.utf8(KEY))),
+                                        ReadTime.atLeast(HybridTime.ZERO),
+                                        Optional.of(lock))));
         assertThat(output(ask(command(call(APPEND, "partitn2key")))).utf8()).isEqualTo("+");
         Request append = command(call(APPEND, KEY));
         client.send(cluster.node(), append);

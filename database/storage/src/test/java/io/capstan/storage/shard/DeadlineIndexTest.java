@@ -25,7 +25,8 @@ final class DeadlineIndexTest {
     void droppedDeadlinesAreSearchedOnceTheEarlierOnesAreDone() {
         for (int i = 0; i <= DeadlineIndex.MAX_ENTRIES; i++) set(i, 7);
         assertThat(index.needsSearch(7)).isFalse();
-        for (int i = 0; i < DeadlineIndex.MAX_ENTRIES; i++) index.postpone(index.takeDue(7).orElseThrow(), 1_000);
+        for (int i = 0; i < DeadlineIndex.MAX_ENTRIES; i++)
+            index.postpone(index.takeDue(7).orElseThrow(), 1_000);
         assertThat(index.needsSearch(6)).isFalse();
         assertThat(index.needsSearch(7)).isTrue();
     }

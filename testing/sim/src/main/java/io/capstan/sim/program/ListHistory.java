@@ -37,13 +37,22 @@ final class ListHistory {
 
     /// `lengthBefore`: the known length when the operation began.
     void appended(long number, long position, long lengthBefore) {
-        require(position >= lengthBefore, number + " was appended at " + position + ", but the list already had " + lengthBefore + " elements");
+        require(
+                position >= lengthBefore,
+                number
+                        + " was appended at "
+                        + position
+                        + ", but the list already had "
+                        + lengthBefore
+                        + " elements");
         seen(number, position);
     }
 
     void hadNoEffect(long number) {
         withoutEffect.add(number);
-        require(!positionOf.containsKey(number), number + " was said to have had no effect, but is in the list");
+        require(
+                !positionOf.containsKey(number),
+                number + " was said to have had no effect, but is in the list");
     }
 
     void isUnknown(long number) {
@@ -65,20 +74,28 @@ final class ListHistory {
     /// `output`: that of [ListPrograms#READ], which was asked for at least `wanted` elements.
     void read(Bytes output, long wanted, long lengthBefore) {
         if (output.isEmpty()) {
-            require(lengthBefore < wanted, "a read found fewer than the " + lengthBefore + " known elements");
+            require(
+                    lengthBefore < wanted,
+                    "a read found fewer than the " + lengthBefore + " known elements");
             return;
         }
         long length = output.longAt(0);
         int elements = output.length() / (2 * Long.BYTES);
-        require(length == elements, "a read found the length " + length + " and " + elements + " elements");
-        require(length >= lengthBefore, "a read found " + length + " elements, but " + lengthBefore + " were known");
+        require(
+                length == elements,
+                "a read found the length " + length + " and " + elements + " elements");
+        require(
+                length >= lengthBefore,
+                "a read found " + length + " elements, but " + lengthBefore + " were known");
         for (int position = 0; position < elements; position++) {
             long number = output.longAt((1 + 2 * position) * Long.BYTES);
             long millis = output.longAt((2 + 2 * position) * Long.BYTES);
             seen(number, position);
             Long due = deadlines.get(number);
             if (due == null) continue;
-            require(millis >= due, "the deadline of " + number + " ran at " + millis + " instead of " + due);
+            require(
+                    millis >= due,
+                    "the deadline of " + number + " ran at " + millis + " instead of " + due);
             run.marks().accept(ProgramsPlan.Mark.DEADLINE_RAN);
         }
     }
@@ -88,12 +105,18 @@ final class ListHistory {
         long first = positionOf.computeIfAbsent(number, _ -> position);
         require(other == number, "position " + position + " had both " + other + " and " + number);
         require(first == position, number + " was at both " + first + " and " + position);
-        require(!withoutEffect.contains(number), number + " is in the list, but was said to have had no effect");
-        if (unknown.remove(number)) run.marks().accept(ProgramsPlan.Mark.UNKNOWN_PROGRAM_TOOK_EFFECT);
+        require(
+                !withoutEffect.contains(number),
+                number + " is in the list, but was said to have had no effect");
+        if (unknown.remove(number))
+            run.marks().accept(ProgramsPlan.Mark.UNKNOWN_PROGRAM_TOOK_EFFECT);
     }
 
     private void require(boolean holds, String otherwise) {
         if (!holds)
-            run.violations().report(ViolationCollector.LINEARIZABILITY, "in the list of partition " + partition + ", " + otherwise);
+            run.violations()
+                    .report(
+                            ViolationCollector.LINEARIZABILITY,
+                            "in the list of partition " + partition + ", " + otherwise);
     }
 }

@@ -43,7 +43,8 @@ final class ListPrograms {
     private ListPrograms() {}
 
     static ProgramCall call(int kind, Bytes partition, long number, long variant) {
-        return ProgramCall.onPrefix(kind, partition, Bytes.ofLong(number).concat(Bytes.ofLong(variant)));
+        return ProgramCall.onPrefix(
+                kind, partition, Bytes.ofLong(number).concat(Bytes.ofLong(variant)));
     }
 
     static Bytes lengthKey(Bytes partition) {
@@ -60,13 +61,18 @@ final class ListPrograms {
     }
 
     private static long length(ProgramRows rows, long variant) {
-        if (variant % 3 == 0) return rows.value(lengthKey(rows.keys().from())).map(value -> value.longAt(0)).orElse(0L);
+        if (variant % 3 == 0)
+            return rows.value(lengthKey(rows.keys().from()))
+                    .map(value -> value.longAt(0))
+                    .orElse(0L);
         if (variant % 3 == 1) return rows.count(elements(rows));
         long[] last = {-1};
-        rows.scanBackward(elements(rows), row -> {
-            last[0] = row.key().longAt(Partitions.PREFIX_BYTES + 1);
-            return false;
-        });
+        rows.scanBackward(
+                elements(rows),
+                row -> {
+                    last[0] = row.key().longAt(Partitions.PREFIX_BYTES + 1);
+                    return false;
+                });
         return last[0] + 1;
     }
 
@@ -91,10 +97,12 @@ final class ListPrograms {
         long length = length(rows, variant);
         if (length < arguments.longAt(0)) return Bytes.EMPTY;
         WireWriter out = new WireWriter().i64(length);
-        rows.scan(elements(rows), row -> {
-            out.raw(row.value()).i64(row.version().millis());
-            return true;
-        });
+        rows.scan(
+                elements(rows),
+                row -> {
+                    out.raw(row.value()).i64(row.version().millis());
+                    return true;
+                });
         return out.bytes();
     }
 
@@ -104,7 +112,8 @@ final class ListPrograms {
 
     private static Bytes appendLater(Bytes arguments, ProgramRows rows) {
         long delay = arguments.longAt(Long.BYTES);
-        var deadline = new Deadline(rows.time().millis() + delay, delay % 2 * 500, APPEND, arguments);
+        var deadline =
+                new Deadline(rows.time().millis() + delay, delay % 2 * 500, APPEND, arguments);
         rows.put(deadlineKey(arguments, rows), deadline.encode());
         return Bytes.ofLong(deadline.atMillis());
     }

@@ -44,7 +44,8 @@ final class ProgramLoad implements ClientLoad {
         world = run.world();
         random = new Randomness(run.config().seed()).stream(ProgramsPlan.NAME);
         planned = run.config().workload().operations();
-        for (int i = 0; i < PARTITIONS; i++) lists.add(new ListHistory(run, Bytes.ofLong(random.nextLong())));
+        for (int i = 0; i < PARTITIONS; i++)
+            lists.add(new ListHistory(run, Bytes.ofLong(random.nextLong())));
     }
 
     /// Tables that faults create later are not used.
@@ -54,9 +55,17 @@ final class ProgramLoad implements ClientLoad {
         table = id;
         List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
         for (int i = 0; i < run.config().workload().clients(); i++) {
-            var session = new SimClient(world, run.config().nodes() + 1 + i, FIRST_SESSION + i, nodes,
-                    random.stream("session" + i), ClientOptions.DEFAULT);
-            clients.add(new ListClient(run, session, new TableEntry(id, spec.name(), spec.policy()), random));
+            var session =
+                    new SimClient(
+                            world,
+                            run.config().nodes() + 1 + i,
+                            FIRST_SESSION + i,
+                            nodes,
+                            random.stream("session" + i),
+                            ClientOptions.DEFAULT);
+            clients.add(
+                    new ListClient(
+                            run, session, new TableEntry(id, spec.name(), spec.policy()), random));
         }
     }
 
@@ -69,7 +78,10 @@ final class ProgramLoad implements ClientLoad {
     private void scheduledBurst(long startNanos, long forNanos) {
         if (isOver()) return;
         if (started <= planned * (world.now() - startNanos) / forNanos) burst();
-        world.scheduler().at(world.now() + random.below(300 * MILLI), () -> scheduledBurst(startNanos, forNanos));
+        world.scheduler()
+                .at(
+                        world.now() + random.below(300 * MILLI),
+                        () -> scheduledBurst(startNanos, forNanos));
     }
 
     @Override
@@ -79,15 +91,20 @@ final class ProgramLoad implements ClientLoad {
             boolean overlaps = open++ > 0;
             boolean reads = random.chance(0.25);
             long number = ++started;
-            Consumer<ClientOperation.Result> then = result -> {
-                open--;
-                run.counts().transactionEnded(reads, result, overlaps);
-            };
-            world.scheduler().at(world.now() + random.below(20 * MILLI), () -> act(hot, number, reads, then));
+            Consumer<ClientOperation.Result> then =
+                    result -> {
+                        open--;
+                        run.counts().transactionEnded(reads, result, overlaps);
+                    };
+            world.scheduler()
+                    .at(
+                            world.now() + random.below(20 * MILLI),
+                            () -> act(hot, number, reads, then));
         }
     }
 
-    private void act(ListHistory list, long number, boolean reads, Consumer<ClientOperation.Result> then) {
+    private void act(
+            ListHistory list, long number, boolean reads, Consumer<ClientOperation.Result> then) {
         ListClient client = random.pick(clients);
         Consumer<Outcome> ended = outcome -> then.accept(ListClient.resultOf(outcome));
         if (reads) client.read(list, random.chance(0.4), ended);
@@ -95,15 +112,19 @@ final class ProgramLoad implements ClientLoad {
             client.transact(Stream.of(list, random.pick(lists)).distinct().toList(), number, then);
         else if (random.chance(0.2)) client.appendLater(list, number, ended);
         else if (random.chance(0.1))
-            list.takeDeadlineToCancel().ifPresentOrElse(
-                    set -> client.cancel(list, set, ended), () -> client.append(list, number, ended));
+            list.takeDeadlineToCancel()
+                    .ifPresentOrElse(
+                            set -> client.cancel(list, set, ended),
+                            () -> client.append(list, number, ended));
         else client.append(list, number, ended);
     }
 
     @Override
     public Optional<HotKey> hotKey(Randomness choice) {
         Bytes partition = choice.pick(lists).partition;
-        return Optional.of(new HotKey(table, choice.chance(0.8) ? partition : ListPrograms.lengthKey(partition)));
+        return Optional.of(
+                new HotKey(
+                        table, choice.chance(0.8) ? partition : ListPrograms.lengthKey(partition)));
     }
 
     /// A list would show a lost write, however many others follow it.
@@ -136,9 +157,18 @@ final class ProgramLoad implements ClientLoad {
             return;
         }
         ListHistory list = lists.get(number);
-        random.pick(clients).read(list, false, outcome -> {
-            if (outcome instanceof Outcome.Done && list.hasRunAllDeadlines()) readFrom(number + 1, done);
-            else world.scheduler().at(world.now() + 300 * MILLI, () -> readFrom(number, done));
-        });
+        random.pick(clients)
+                .read(
+                        list,
+                        false,
+                        outcome -> {
+                            if (outcome instanceof Outcome.Done && list.hasRunAllDeadlines())
+                                readFrom(number + 1, done);
+                            else
+                                world.scheduler()
+                                        .at(
+                                                world.now() + 300 * MILLI,
+                                                () -> readFrom(number, done));
+                        });
     }
 }

@@ -26,10 +26,13 @@ public record ProgramsPlan() implements ExternalWorkload {
     @Override
     public List<TableSpec> tables(SimulationConfig drawn) {
         Randomness random = new Randomness(drawn.seed()).stream("program tables");
-        String options = "partitioning=prefix,shards=" + random.between(1, 3)
-                + (random.chance(0.3) ? ",version_age=5s" : "");
-        return List.of(new TableSpec("t1", 1, drawn.tables().getFirst().policy().replicas())
-                .withOptions(CampaignOverrides.parseOptions(options)));
+        String options =
+                "partitioning=prefix,shards="
+                        + random.between(1, 3)
+                        + (random.chance(0.3) ? ",version_age=5s" : "");
+        return List.of(
+                new TableSpec("t1", 1, drawn.tables().getFirst().policy().replicas())
+                        .withOptions(CampaignOverrides.parseOptions(options)));
     }
 
     @Override
