@@ -1,13 +1,36 @@
 package io.capstan.server.security;
 
+import io.capstan.core.access.Roles;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.program.Deadline;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.node.catalog.Catalog;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RequestRulesTest {
@@ -28,6 +51,68 @@ class RequestRulesTest {
     void aGrantOnAnotherTableGetsNoAttestations() {
         assertThat(denial(Grant.on(Privilege.READ, "notes"), true).orElseThrow())
                 .contains("lacks the privilege read on ledger");
+    }
+
+    private static boolean allows(Operation operation, Grant... held) {
+        var options = new TreeMap<>(Map.of("partitioning", "prefix"));
+        var table =
+                new TableEntry(
+                        new TableId(5),
+                        "ledger",
+                        ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy());
+        Catalog catalog = new Catalog();
+        catalog.update(
+                CatalogKeys.table("ledger"),
+                Optional.of(TableEntryCodec.INSTANCE.encode(table)),
+                1);
+        var request =
+                new Request(
+                        Requests.UNNUMBERED,
+                        NodeId.client(1),
+                        table.id(),
+                        ShardId.NONE,
+                        0,
+                        Consistency.LINEARIZABLE,
+                        SessionToken.NONE,
+                        TraceContext.NONE,
+                        operation);
+        return new RequestRules(
+                        "ann",
+                        new Permissions(List.of(held)),
+                        catalog,
+                        request,
+                        new SqlFeedGrants(() -> Roles.INITIAL))
+                .refusal()
+                .isEmpty();
+    }
+
+    private static Grant onPrefix(Privilege privilege, Bytes prefix) {
+        return new Grant(privilege, "ledger", prefix);
+    }
+
+    @Test
+    void aProgramNeedsGrantsOnAllItsKeys() {
+        Bytes own = Bytes.utf8("ann/");
+        Grant read = onPrefix(Privilege.READ, own);
+        Grant write = onPrefix(Privilege.WRITE, own);
+        ProgramCall call = ProgramCall.onPrefix(1, own, Bytes.EMPTY);
+        Command command = new Command.Program(Requests.UNNUMBERED, call);
+        assertThat(allows(command, read, write)).isTrue();
+        assertThat(allows(command, read) || allows(command, write)).isFalse();
+        assertThat(allows(new Query.Program(call), read)).isTrue();
+        ProgramCall wider = new ProgramCall(1, new KeyRange(own, Bytes.utf8("b")), Bytes.EMPTY);
+        assertThat(allows(new Query.Program(wider), read)).isFalse();
+        assertThat(allows(new Command.Program(Requests.UNNUMBERED, wider), read, write)).isFalse();
+    }
+
+    @Test
+    void aDeadlineNeedsAGrantOnItsWholePartition() {
+        Bytes partition = Bytes.ofLong(1);
+        Bytes key = Deadline.key(partition, Bytes.EMPTY);
+        assertThat(allows(Requests.put(key, Bytes.EMPTY), onPrefix(Privilege.WRITE, key)))
+                .isFalse();
+        assertThat(allows(Requests.put(key, Bytes.EMPTY), onPrefix(Privilege.WRITE, partition)))
+                .isTrue();
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
 import io.capstan.core.program.Deadline;
 import io.capstan.core.program.ProgramRun;
 import io.capstan.core.request.Command;
@@ -10,6 +12,7 @@ import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.storage.shard.DeadlineIndex;
@@ -45,13 +48,15 @@ final class Deadlines {
     }
 
     private final Replicas replicas;
+    private final Catalog catalog;
     private final ReaderJobs reads;
     private final Proposer proposer;
     private final List<OfShard> shards = new ArrayList<>();
     private long nextTickNanos = Long.MAX_VALUE;
 
-    Deadlines(Replicas replicas, ReaderJobs reads, Proposer proposer) {
+    Deadlines(Replicas replicas, Catalog catalog, ReaderJobs reads, Proposer proposer) {
         this.replicas = replicas;
+        this.catalog = catalog;
         this.reads = reads;
         this.proposer = proposer;
     }
@@ -74,6 +79,11 @@ final class Deadlines {
         shards.removeIf(each -> replicas.running(each.slot.shard()) != each.slot);
         for (OfShard each : List.copyOf(shards)) each.tick(now.hybrid());
         nextTickNanos = shards.isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + TICK_NANOS;
+    }
+
+    /// The source of an online copy runs the deadlines, and the copy brings their effects.
+    private boolean isBeingFilled(TableId table) {
+        return catalog.copies().into(table).filter(TableCopy::isRunning).isPresent();
     }
 
     private final class OfShard {
@@ -102,7 +112,8 @@ final class Deadlines {
             }
             if (term != store.appliedTerm()) leadsSinceMillis = now.millis();
             term = store.appliedTerm();
-            if (store.refusalOfAll().isPresent()) return;
+            if (store.refusalOfAll().isPresent() || isBeingFilled(store.descriptor().table()))
+                return;
             DeadlineIndex known = index(store, now.millis());
             if (unsearched != null && !isReading && !store.hasPending() && reads.hasRoom())
                 search(known, unsearched, now);

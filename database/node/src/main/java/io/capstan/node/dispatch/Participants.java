@@ -69,7 +69,7 @@ public final class Participants implements HostPart {
         this.actors = actors;
         this.replicas = replicas;
         this.catalog = catalog;
-        deadlines = new Deadlines(replicas, reads, this::propose);
+        deadlines = new Deadlines(replicas, catalog, reads, this::propose);
     }
 
     void attachTo(ReplicaSlot<?> slot) {

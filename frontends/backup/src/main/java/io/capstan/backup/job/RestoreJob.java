@@ -19,6 +19,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.program.Deadline;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Makes tables of a cluster equal to saved ones. It writes only differences and keeps no state, so
@@ -270,21 +272,43 @@ public final class RestoreJob {
         placements.create(name, Objects.requireNonNull(policies.get(name)));
     }
 
+    /// Deadlines go first and come last, so that none runs its program on a half-restored
+    /// partition.
     private void writeRows(String name, SavedTable saved) {
+        TablePolicy policy = policyOf(name);
+        boolean hasDeadlines = policy.keepsPrefixes() && policy.has(Trait.TRANSACTIONS);
+        Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
+        if (hasDeadlines && options.replace())
+            writeRows(name, SavedTable.empty(name, policy), isDeadline, (_, _) -> {});
+        if (writeRows(name, saved, isDeadline.negate(), counter(name, changes)))
+            writeRows(name, saved, isDeadline, (_, _) -> {});
+    }
+
+    /// Returns whether it has left out a row that differs.
+    private boolean writeRows(
+            String name,
+            SavedTable saved,
+            Predicate<SavedRow> which,
+            BiConsumer<SavedRow, SavedRow> counter) {
         var database = databaseOf(name).map(DatabaseRestore::live);
         TableWriter writer = new TableWriter(client, client.table(name), database);
+        boolean[] leftOut = {false};
         compare(
                 "restoring",
                 name,
                 saved,
-                counter(name, changes)
-                        .andThen((current, wanted) -> {
-                            if (current.equals(wanted)) return;
-                            progress.throttle();
-                            writer.replace(current, wanted);
-                            writtenRows++;
-                        }));
+                counter.andThen((current, wanted) -> {
+                    if (current.equals(wanted)) return;
+                    if (!which.test(wanted)) {
+                        leftOut[0] = true;
+                        return;
+                    }
+                    progress.throttle();
+                    writer.replace(current, wanted);
+                    writtenRows++;
+                }));
         writer.flush();
+        return leftOut[0];
     }
 
     private void countAbandoned(RestoreChanges into) {

@@ -60,6 +60,9 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
     PolicyCheck.Accepted newPolicy(ProtocolRegistry protocols) {
         PolicyCheck.Accepted accepted =
                 require(DirectoryOptions.parse(ofNewPolicy(protocols), protocols));
+        if (accepted.policy().keepsPrefixes())
+            throw SqlException.unsupported("partitioning='prefix' in a SQL table")
+                    .withHint("Use partitioning='hash', 'range' or 'directory'.");
         if (accepted.policy().has(Trait.IN_MEMORY))
             throw SqlException.unsupported("durability='memory' in a SQL table")
                     .withHint(

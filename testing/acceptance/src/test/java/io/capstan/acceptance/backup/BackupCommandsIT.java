@@ -16,6 +16,8 @@ import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.program.Deadline;
+import io.capstan.core.program.RangePrograms;
 import io.capstan.core.request.Row;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,6 +104,21 @@ class BackupCommandsIT {
         assertThat(backup(0, "restore --replace")).contains("12 rows changed");
         for (String name : kinds.keySet())
             assertThat(cluster.rows(name)).isEqualTo(cluster.rows(name + "2"));
+    }
+
+    @Test
+    void aPartitionComesBackWithItsDeadline() {
+        Table table = cluster.table("parts", "--partitioning prefix --shards 2", 5);
+        Bytes key = Deadline.key(Bytes.ofLong(-1), CHANGED);
+        table.put(key, new Deadline(Long.MAX_VALUE, 0, RangePrograms.DELETE, Bytes.EMPTY).encode());
+        List<String> saved = cluster.rows("parts");
+        backup(0, "create --table parts");
+        backup(0, "restore --shards 3 --rename parts=parts2");
+        assertThat(cluster.client.table("parts2").policy().keepsPrefixes()).isTrue();
+        assertThat(cluster.rows("parts2")).isEqualTo(saved);
+        table.put(key(1), CHANGED);
+        backup(0, "restore --replace");
+        assertThat(cluster.rows("parts")).isEqualTo(saved);
     }
 
     @Test
