@@ -1,0 +1,45 @@
+package io.capstan.etcd.keyspace;
+
+/// The output of the keyspace's program, in protobuf.
+///
+/// @param revision the current one
+/// @param body the answer to the client, without its header; or the [Status] of a failure
+public record Answer(Kind kind, long revision, Bytes body) {
+    public enum Kind {
+        DONE,
+        FAILED,
+        /// Other work comes first, and this step had no effect but to advance it. Send it again.
+        BUSY,
+        /// The deletion has begun, and will be complete with the next revision.
+        OPENED,
+        /// The range must be read in pages.
+        TOO_LARGE
+    }
+
+    public static Answer failed(Status status) {
+        return new Answer(Kind.FAILED, 0, Protobuf.encode(status));
+    }
+
+    public boolean isDone() {
+        return kind == Kind.DONE;
+    }
+
+    public Status status() {
+        return kind == Kind.FAILED ? as(Status.class) : Status.OK;
+    }
+
+    public <M extends Record> M as(Class<M> type) {
+        return Protobuf.decode(type, body);
+    }
+
+    /// The answer to [Step#SUMMARY].
+    public record Summary(long compacted, long bytes, List<Cluster.Alarm> alarms) {}
+
+    /// Asks for the changes of some keys from a place on. If it `waits`, the program has no
+    /// output until the history reaches that place.
+    public record ChangesRequest(Place from, Keys keys, boolean wantsPrevious, boolean waits) {}
+
+    /// The changes before `next`, which can lie inside a revision. If the history no longer has
+    /// them, `compacted` is not 0 and says where it begins.
+    public record Changes(long compacted, Place next, List<Watch.Event> events) {}
+}

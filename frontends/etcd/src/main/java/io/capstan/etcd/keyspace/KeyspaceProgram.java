@@ -1,0 +1,67 @@
+package io.capstan.etcd.keyspace;
+
+import io.capstan.etcd.keyspace.Answer.Kind;
+
+/// The program that holds etcd's keyspace in one partition. Its arguments are a [Step] and a
+/// request in protobuf, and its output is an [Answer]. [RowKeys] lists its rows.
+///
+/// Invariants
+/// 1. The revision rises by one with each command that changes a key, and never falls.
+/// 2. A command that fails changes no key.
+public final class KeyspaceProgram implements ShardProgram {
+    public static final int KIND = 32;
+
+    /// With the prefixes of [RowKeys], a longer key would not fit into the key of a row.
+    public static final int MAX_KEY_BYTES = 4000;
+
+    /// A longer range is read in pages.
+    private static final int MAX_RANGE_BYTES = 3 << 20;
+
+    @Override
+    public Bytes run(Bytes arguments, ProgramRows rows) {
+        Step step = Step.of(arguments);
+        Bytes request = arguments.slice(1, arguments.length());
+        State state = State.read(rows);
+        if (step == Step.CHANGES && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state)) return Bytes.EMPTY;
+        Answer answer;
+        try {
+            answer = step.writes() ? new Writes(rows, state).run(step, request) : read(step, request, rows, state);
+        } catch (StatusException e) {
+            answer = Answer.failed(e.status());
+        }
+        return new ProtobufWriter(24 + answer.body().length()).fields(answer).bytes();
+    }
+
+    private static boolean isEarly(Answer.ChangesRequest request, State state) {
+        return request.waits() && request.from().revision() > state.revision;
+    }
+
+    private static Answer read(Step step, Bytes request, ProgramRows rows, State state) {
+        History history = new History(rows, state);
+        Leases leases = new Leases(rows);
+        Operations operations = new Operations(state, history, leases);
+        Reads reads = new Reads(state, history);
+        Record response = switch (step) {
+            case RANGE -> range(Protobuf.decode(Kv.RangeRequest.class, request), operations, state);
+            case READING_TXN -> operations.txn(Protobuf.decode(Kv.TxnRequest.class, request));
+            case PAGE -> reads.page(Protobuf.decode(Kv.RangeRequest.class, request));
+            case CHANGES -> reads.changes(Protobuf.decode(Answer.ChangesRequest.class, request));
+            case SUMMARY -> new Answer.Summary(state.compacted, state.bytes, state.alarms);
+            case HASH -> reads.hash(Protobuf.decode(Cluster.HashRequest.class, request).revision());
+            case TIME_TO_LIVE -> leases.timeToLive(Protobuf.decode(Lease.TimeToLiveRequest.class, request));
+            case LEASES -> leases.list();
+            case PUT, DELETE, TXN, COMPACT, GRANT, RENEW, REVOKE, EXPIRE, CONTINUE, ALARM, IMPORT, RELEASE ->
+                    throw new IllegalArgumentException(step + " is no query");
+        };
+        return response == null
+                ? new Answer(Kind.TOO_LARGE, state.revision, Bytes.EMPTY)
+                : new Answer(Kind.DONE, state.revision, Protobuf.encode(response));
+    }
+
+    private static Kv.@Nullable RangeResponse range(Kv.RangeRequest request, Operations operations, State state) {
+        if (state.has(Cluster.AlarmType.CORRUPT)) throw EtcdError.CORRUPT.exception();
+        if (request.revision() > 0) state.requireReadable(request.revision());
+        Selection selection = operations.select(request, MAX_RANGE_BYTES);
+        return selection.bytes() > MAX_RANGE_BYTES ? null : selection.response(null);
+    }
+}

@@ -1,0 +1,88 @@
+package io.capstan.etcd.keyspace;
+
+import java.util.zip.CRC32C;
+
+/// The queries that only the gateway makes: pages of a range, changes, and the hash.
+final class Reads {
+    /// A page ends after this many bytes. With one more change and its predecessor, each of 1.5
+    /// MiB, it still fits into the program's output.
+    private static final int PAGE_BYTES = 768 << 10;
+
+    /// A page of changes ends after looking at so many, whether they were asked for or not.
+    private static final int MAX_EXAMINED = 8192;
+
+    private final State state;
+    private final History history;
+
+    Reads(State state, History history) {
+        this.state = state;
+        this.history = history;
+    }
+
+    /// The first keys of the range; `more` says whether the page was full.
+    Kv.RangeResponse page(Kv.RangeRequest request) {
+        state.requireReadable(request.revision());
+        boolean needsValues = new Selection(request).needsValues();
+        List<KeyValue> kvs = new ArrayList<>();
+        long[] bytes = {0};
+        history.scan(request.keys(), request.revision(), change -> {
+            kvs.add(needsValues ? history.withValue(change) : change.kv().withoutValue());
+            bytes[0] += Selection.bytes(kvs.getLast());
+            return bytes[0] < PAGE_BYTES;
+        });
+        return new Kv.RangeResponse(null, kvs, bytes[0] >= PAGE_BYTES, 0);
+    }
+
+    Answer.Changes changes(Answer.ChangesRequest request) {
+        Place from = request.from();
+        if (from.revision() < state.released) return new Answer.Changes(state.compacted, from, List.of());
+        if (from.revision() > state.revision) return new Answer.Changes(0, from, List.of());
+        ChangesPage page = new ChangesPage(request);
+        history.scanChanges(from, state.revision + 1, page::add);
+        return new Answer.Changes(0, page.next, page.events);
+    }
+
+    private final class ChangesPage {
+        private final Answer.ChangesRequest request;
+        private final List<Watch.Event> events = new ArrayList<>();
+        private Place next = Place.startOf(state.revision + 1);
+        private long bytes;
+        private int examined;
+
+        ChangesPage(Answer.ChangesRequest request) {
+            this.request = request;
+        }
+
+        boolean add(Change change) {
+            if (bytes >= PAGE_BYTES || ++examined > MAX_EXAMINED) {
+                next = change.place();
+                return false;
+            }
+            if (!request.keys().contains(change.kv().key())) return true;
+            KeyValue kv = history.withValue(change);
+            KeyValue previous = request.wantsPrevious() ? previous(change) : null;
+            events.add(Watch.Event.of(kv, previous));
+            bytes += Selection.bytes(kv) + (previous == null ? 0 : Selection.bytes(previous));
+            return true;
+        }
+
+        private @Nullable KeyValue previous(Change change) {
+            long before = change.kv().modRevision() - 1;
+            if (change.kv().version() == 1) return null;
+            Change old = history.at(change, before);
+            return old == null ? null : history.withValue(old);
+        }
+    }
+
+    /// Covers the keys that exist at the revision, so it does not depend on how far compaction is.
+    Cluster.HashResponse hash(long revision) {
+        if (revision > 0) state.requireReadable(revision);
+        if (revision > 0 && revision == state.compacted) throw EtcdError.COMPACTED.exception();
+        CRC32C checksum = new CRC32C();
+        history.scan(Keys.ALL, revision > 0 ? revision : state.revision, change -> {
+            Protobuf.encode(history.withValue(change)).addTo(checksum);
+            return true;
+        });
+        return new Cluster.HashResponse(null, (int) checksum.getValue(), state.compacted);
+    }
+}
