@@ -17,6 +17,10 @@ public final class KeyspaceProgram implements ShardProgram {
     /// A longer range is read in pages.
     private static final int MAX_RANGE_BYTES = 3 << 20;
 
+    public static ShardPrograms register(ShardPrograms programs) {
+        return programs.with(KIND, new KeyspaceProgram());
+    }
+
     @Override
     public Bytes run(Bytes arguments, ProgramRows rows) {
         Step step = Step.of(arguments);

@@ -5,14 +5,12 @@ package io.capstan.etcd.keyspace;
 ///
 /// The row holds the time of the entry that wrote it. If the row's version differs, a restore has
 /// written it, and clients may have seen revisions that the backup lacks. The revision then leaps
-/// further than the keyspace can have advanced since, and the history ends, so that every watcher
-/// learns that it must read again.
+/// to the time of the restore in microseconds, which no keyspace reaches by counting. The history
+/// ends there, so every watcher learns that it must read again.
 public final class State {
     static final long NEVER_COMPACTED = -1;
 
     private static final int FORMAT = 1;
-    private static final long LEAP = 1_000_000_000;
-    private static final long LEAP_PER_MILLI = 1000;
 
     /// A deletion that is too large for one entry. It writes the revision after the current one,
     /// which nobody reads until it is complete.
@@ -64,12 +62,7 @@ public final class State {
         migration = stored.migration();
         migrationStep = stored.migrationStep();
         if (stored.time() != row.version().value())
-            leap(row.version().millis() - new HybridTime(stored.time()).millis());
-    }
-
-    private void leap(long millis) {
-        revision += LEAP + LEAP_PER_MILLI * Math.max(0, millis);
-        compacted = released = revision;
+            compacted = released = revision = Math.max(revision + 1, row.version().millis() * 1000);
     }
 
     void write(ProgramRows rows) {

@@ -1,0 +1,150 @@
+package io.capstan.etcd.call;
+
+import io.capstan.etcd.message.Header;
+import io.capstan.serving.GatewayNode.Ending;
+import io.capstan.serving.session.User;
+
+/// One call of a client, in either encoding. Messages pass through it in protobuf. Once it is
+/// closed, by either side, it ignores what is sent.
+public abstract sealed class Call permits CallOverGrpc, CallOverJson {
+    /// gRPC's limit in etcd; a larger message ends the call with `RESOURCE_EXHAUSTED`.
+    static final int MAX_MESSAGE_BYTES = 2 << 20;
+
+    final HttpExchange exchange;
+    final Method<?> method;
+    private final Keyspace keyspace;
+    private final long startNanos;
+    private final List<Runnable> closeListeners = new ArrayList<>(0);
+    private User user = Users.ANYONE;
+    private boolean isClosed;
+    private boolean wasAbandoned;
+
+    Call(HttpExchange exchange, Method<?> method, Keyspace keyspace) {
+        this.exchange = exchange;
+        this.method = method;
+        this.keyspace = keyspace;
+        startNanos = keyspace.node().loop().monotonicNanos();
+    }
+
+    public static Call of(HttpExchange exchange, Method<?> method, Keyspace keyspace) {
+        return GrpcCall.isGrpc(exchange) ? new CallOverGrpc(exchange, method, keyspace) : new CallOverJson(exchange, method, keyspace);
+    }
+
+    /// Passes the client's messages to `requests`, and then runs `end`.
+    public abstract void read(Consumer<Bytes> requests, Runnable end);
+
+    /// A field of gRPC's metadata.
+    public abstract @Nullable String metadata(String name);
+
+    abstract void write(Bytes message);
+
+    abstract void finish(Status status);
+
+    public HttpExchange exchange() {
+        return exchange;
+    }
+
+    public User user() {
+        return user;
+    }
+
+    public void identify(User identified) {
+        user = identified;
+    }
+
+    public boolean requiresLeader() {
+        return "true".equals(metadata("hasleader"));
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /// Whether the client has left, or cancelled the call.
+    public boolean wasAbandoned() {
+        return wasAbandoned;
+    }
+
+    public boolean isWritable() {
+        return !isClosed && exchange.isWritable();
+    }
+
+    public void onClose(Runnable listener) {
+        if (isClosed) listener.run();
+        else closeListeners.add(listener);
+    }
+
+    /// Begins a message with the header for this revision.
+    public ProtobufWriter message(long revision, int moreBytes) {
+        return new ProtobufWriter(48 + moreBytes).message(1, keyspace.header(revision));
+    }
+
+    public void send(ProtobufWriter message) {
+        if (!isClosed) write(message.bytes());
+    }
+
+    /// The response's own header is null.
+    public void send(long revision, Record response) {
+        send(message(revision, 64).fields(response));
+    }
+
+    public void reply(long revision, Record response) {
+        send(revision, response);
+        close(Status.OK);
+    }
+
+    public void reply(long revision) {
+        reply(revision, new Header.Empty());
+    }
+
+    public void reply(Answer answer) {
+        if (!answer.isDone()) {
+            close(answer.status());
+            return;
+        }
+        send(message(answer.revision(), answer.body().length()).raw(answer.body()));
+        close(Status.OK);
+    }
+
+    /// A callback that ends the call if the step has failed, and does nothing if it has ended.
+    public Consumer<Answer> then(Consumer<Answer> next) {
+        return answer -> {
+            if (answer.kind() == Answer.Kind.FAILED) close(answer.status());
+            else attempt(() -> next.accept(answer));
+        };
+    }
+
+    /// Runs the task unless the call has ended, and ends it with the task's exception.
+    public void attempt(Runnable task) {
+        try {
+            if (!isClosed) task.run();
+        } catch (StatusException e) {
+            close(e.status());
+        }
+    }
+
+    public void close(Status status) {
+        if (isClosed) return;
+        finish(status);
+        ended(ending(status));
+    }
+
+    void abandon() {
+        if (isClosed) return;
+        wasAbandoned = true;
+        ended(method.shape() == Method.Shape.UNARY ? Ending.UNKNOWN : Ending.DONE);
+    }
+
+    private void ended(Ending ending) {
+        isClosed = true;
+        GatewayNode node = keyspace.node();
+        node.count(method.name(), ending, node.loop().monotonicNanos() - startNanos);
+        closeListeners.forEach(Runnable::run);
+    }
+
+    private static Ending ending(Status status) {
+        if (status.code() == Status.OK.code()) return Ending.DONE;
+        if (status.is(EtcdError.TIMEOUT)) return Ending.UNKNOWN;
+        return status.code() == Status.UNAVAILABLE || status.is(EtcdError.TOO_MANY_REQUESTS) ? Ending.REFUSED : Ending.REJECTED;
+    }
+}

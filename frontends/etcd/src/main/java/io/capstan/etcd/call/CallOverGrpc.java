@@ -1,0 +1,48 @@
+package io.capstan.etcd.call;
+
+/// A call in gRPC.
+final class CallOverGrpc extends Call {
+    private static final List<GrpcStatus> CODES = List.of(GrpcStatus.values());
+
+    private final GrpcCall grpc;
+
+    CallOverGrpc(HttpExchange exchange, Method<?> method, Keyspace keyspace) {
+        super(exchange, method, keyspace);
+        grpc = new GrpcCall(exchange, MAX_MESSAGE_BYTES);
+    }
+
+    @Override
+    public void read(Consumer<Bytes> requests, Runnable end) {
+        grpc.onAbort(this::abandon);
+        if (method.shape() != Method.Shape.BOTH_STREAMED) {
+            grpc.readOne(requests);
+            return;
+        }
+        grpc.read(new GrpcCall.Listener() {
+            @Override
+            public void message(Bytes message) {
+                requests.accept(message);
+            }
+
+            @Override
+            public void halfClose() {
+                end.run();
+            }
+        });
+    }
+
+    @Override
+    public @Nullable String metadata(String name) {
+        return exchange.header(name);
+    }
+
+    @Override
+    void write(Bytes message) {
+        grpc.send(message);
+    }
+
+    @Override
+    void finish(Status status) {
+        grpc.close(CODES.get(status.code()), status.message());
+    }
+}

@@ -1,0 +1,189 @@
+package io.capstan.etcd.call;
+
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.etcd.message.Header;
+import io.capstan.serving.cluster.Cluster;
+
+/// This node's way to the keyspace's program. Every step gets one [Answer]; a refusal or an unknown
+/// outcome is one that has failed.
+///
+/// The table is created by the first call of a client, so that a cluster which is about to be
+/// restored has none.
+public final class Keyspace {
+    public static final String TABLE = "etcd.keys";
+
+    /// etcd's time for a request. Then a write's outcome is unknown.
+    private static final Duration DEADLINE = Duration.ofSeconds(7);
+
+    private static final List<Consistency> LINEARIZABLE = List.of(Consistency.LINEARIZABLE);
+    private static final List<Consistency> EVENTUAL = List.of(Consistency.EVENTUAL);
+
+    private final GatewayNode node;
+    private final List<Consumer<Status>> awaitingTable = new ArrayList<>();
+    private final List<Runnable> replacementListeners = new ArrayList<>();
+    private @Nullable TableId table;
+    private long seenRevision;
+    private long seenIndex;
+
+    public Keyspace(GatewayNode node) {
+        this.node = node;
+    }
+
+    public void start() {
+        node.view().onChange(this::findTable);
+        findTable();
+    }
+
+    private void findTable() {
+        TableId found = node.view().table(TABLE).map(TableEntry::id).orElse(null);
+        boolean isReplaced = table != null && !table.equals(found);
+        table = found;
+        if (!isReplaced) return;
+        seenRevision = seenIndex = 0;
+        replacementListeners.forEach(Runnable::run);
+    }
+
+    /// The listener runs when the table has been dropped, or another one has taken its name.
+    public void onReplacement(Runnable listener) {
+        replacementListeners.add(listener);
+    }
+
+    public GatewayNode node() {
+        return node;
+    }
+
+    public boolean exists() {
+        return table != null && awaitingTable.isEmpty();
+    }
+
+    /// Its first command writes the state, so that no backup lacks it.
+    public void create(Consumer<Status> then) {
+        awaitingTable.add(then);
+        if (awaitingTable.size() > 1) return;
+        Map<String, String> options = new TreeMap<>();
+        options.put("partitioning", "prefix");
+        options.put("shards", "1");
+        node.cluster().ensureTable(TABLE, options,
+                _ -> {
+                    findTable();
+                    run(node.cluster(), Step.CONTINUE, Bytes.EMPTY, answer -> created(answer.status()));
+                },
+                outcome -> created(statusOf(outcome)));
+    }
+
+    private void created(Status status) {
+        List<Consumer<Status>> waiting = List.copyOf(awaitingTable);
+        awaitingTable.clear();
+        waiting.forEach(each -> each.accept(status));
+    }
+
+    public Optional<ShardDescriptor> shard() {
+        if (table == null) return Optional.empty();
+        return node.view().shards(table).stream().filter(shard -> shard.range().contains(RowKeys.ALL.from())).findFirst();
+    }
+
+    public Optional<NodeId> leader() {
+        return shard().flatMap(shard -> node.view().leader(shard.shard()));
+    }
+
+    /// The highest revision that this node has told any client.
+    public long seenRevision() {
+        return seenRevision;
+    }
+
+    /// The highest index of the shard's log that has answered this node.
+    public long seenIndex() {
+        return seenIndex;
+    }
+
+    public Header header(long revision) {
+        return new Header(node.view().clusterId().value(), node.view().self().value(), revision, term());
+    }
+
+    public long term() {
+        return 1;
+    }
+
+    public void run(Call call, Step step, Record request, Consumer<Answer> then) {
+        run(call, step, Protobuf.encode(request), then);
+    }
+
+    public void run(Call call, Step step, Bytes request, Consumer<Answer> then) {
+        run(node.cluster(call.user()), step, request, answer -> {
+            if (answer.kind() == Answer.Kind.BUSY && !call.isClosed()) run(call, step, request, then);
+            else if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
+        });
+    }
+
+    /// A query is linearizable. A command may answer that it is busy.
+    public void run(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
+        ProgramCall call = step.call(request);
+        submit(cluster, LINEARIZABLE, step.writes() ? new Command.Program(Requests.UNNUMBERED, call) : new Query.Program(call), then);
+    }
+
+    /// Asks the nearest replica, which needs no leader. As in etcd, a node never goes back behind
+    /// what it has answered before: if that replica lags, it asks the leader.
+    public void readNearby(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
+        long atLeast = seenRevision;
+        submit(cluster, EVENTUAL, new Query.Program(step.call(request)), answer -> {
+            boolean lags = answer.revision() < atLeast;
+            if (lags && leader().isPresent()) run(cluster, step, request, then);
+            else then.accept(answer);
+        });
+    }
+
+    /// Like [#run]; if there is no change within `wait`, the answer is that it is busy.
+    public void awaitChanges(Answer.ChangesRequest request, Duration wait, Consumer<Answer> then) {
+        ProgramCall call = Step.CHANGES.call(Protobuf.encode(request));
+        submit(node.cluster(), LINEARIZABLE, new Query.Program(call, (int) wait.toMillis()), then);
+    }
+
+    /// Takes steps of the deletion that `opened` has begun, until its revision is current.
+    public void complete(Call call, Answer opened, Runnable then) {
+        run(node.cluster(call.user()), Step.CONTINUE, Bytes.EMPTY, answer -> {
+            if (answer.kind() == Answer.Kind.FAILED) call.close(EtcdError.TIMEOUT.status());
+            else if (answer.revision() > opened.revision()) then.run();
+            else complete(call, opened, then);
+        });
+    }
+
+    private void submit(Cluster cluster, List<Consistency> level, Operation operation, Consumer<Answer> then) {
+        TableId asked = table;
+        if (asked == null) {
+            node.loop().execute(() -> then.accept(Answer.failed(EtcdError.NO_LEADER.status())));
+            return;
+        }
+        cluster.submit(new ClientRequest(asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE),
+                outcome -> then.accept(answerOf(outcome, asked)));
+    }
+
+    private Answer answerOf(Outcome outcome, TableId asked) {
+        if (!(outcome instanceof Outcome.Done done && done.result() instanceof Result.ProgramOutput(Bytes output)))
+            return Answer.failed(statusOf(outcome));
+        if (output.isEmpty()) return new Answer(Answer.Kind.BUSY, 0, output);
+        Answer answer = Protobuf.decode(Answer.class, output);
+        if (!asked.equals(table)) return answer;
+        seenRevision = Math.max(seenRevision, answer.revision());
+        if (done.position().position() instanceof Position.LogIndex(long index)) seenIndex = Math.max(seenIndex, index);
+        return answer;
+    }
+
+    /// For an outcome that is not what was asked for. Whatever is no refusal is a timeout, which
+    /// etcd's clients know to be uncertain.
+    public static Status statusOf(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message))) return EtcdError.TIMEOUT.status();
+        return switch (code) {
+            case NO_LEADER, NO_QUORUM -> EtcdError.NO_LEADER.status();
+            case EXPIRED, NO_ANSWER -> EtcdError.TIMEOUT.status();
+            case OVERLOADED, RATE_LIMITED -> EtcdError.TOO_MANY_REQUESTS.status();
+            case DISK_FULL -> EtcdError.NO_SPACE.status();
+            case TOO_MANY_PARTS -> EtcdError.TRANSACTION_TOO_LARGE.status();
+            case PERMISSION_DENIED -> EtcdError.PERMISSION_DENIED.status();
+            case MALFORMED -> new Status(Status.INVALID_ARGUMENT, "capstan: " + message);
+            default -> new Status(Status.UNAVAILABLE, "capstan: " + message);
+        };
+    }
+}

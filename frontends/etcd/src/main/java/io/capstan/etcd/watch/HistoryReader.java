@@ -1,0 +1,38 @@
+package io.capstan.etcd.watch;
+
+/// Turns pages of changes into whole revisions. A revision that a page cuts waits for the next one.
+final class HistoryReader {
+    private Place next;
+    private List<EncodedEvent> partial = new ArrayList<>();
+
+    HistoryReader(long firstRevision) {
+        next = Place.startOf(firstRevision);
+    }
+
+    Place next() {
+        return next;
+    }
+
+    /// Everything up to this revision has been returned.
+    long revision() {
+        return next.revision() - 1;
+    }
+
+    List<Revision> add(Answer.Changes page) {
+        List<Revision> whole = new ArrayList<>();
+        for (Watch.Event each : page.events()) {
+            EncodedEvent event = new EncodedEvent(each);
+            closeBefore(event.kv().modRevision(), whole);
+            partial.add(event);
+        }
+        next = page.next();
+        closeBefore(next.revision(), whole);
+        return whole;
+    }
+
+    private void closeBefore(long revision, List<Revision> whole) {
+        if (partial.isEmpty() || partial.getFirst().kv().modRevision() >= revision) return;
+        whole.add(new Revision(partial.getFirst().kv().modRevision(), partial));
+        partial = new ArrayList<>();
+    }
+}

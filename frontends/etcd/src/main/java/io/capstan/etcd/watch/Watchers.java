@@ -1,0 +1,230 @@
+package io.capstan.etcd.watch;
+
+import io.capstan.etcd.watch.Watcher.Phase;
+
+/// All watchers of this node. While there are any, it follows the history with one waiting query,
+/// and passes each revision to those that are in step.
+///
+/// A watcher whose client does not read falls behind, and holds no memory. Later it catches up from
+/// the recent revisions that the node keeps, or reads the history for itself.
+///
+/// Invariants
+/// 1. A watcher gets a revision only if it is not before [Watcher#next], which then passes it.
+/// 2. A watcher that is in step has got all its changes up to [#revision].
+public final class Watchers {
+    /// Older revisions are forgotten.
+    private static final long MAX_RECENT_BYTES = 8 << 20;
+
+    /// More watchers wait for their turn to read.
+    private static final int MAX_READING = 8;
+
+    /// After so many messages for one page, the rest of its revisions share one message per watcher.
+    private static final int MAX_SEPARATE_MESSAGES = 64;
+
+    /// A watcher that catches up from memory gets messages of about this size.
+    private static final int MESSAGE_BYTES = 256 << 10;
+
+    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    private final Keyspace keyspace;
+    private final WatcherIndex index = new WatcherIndex();
+    private final TreeMap<Long, Revision> recent = new TreeMap<>();
+    private final Set<Watcher> awaitingTurn = new LinkedHashSet<>();
+    private final Set<Runnable> awaitingRevision = new LinkedHashSet<>();
+    private @Nullable HistoryReader follower;
+    private long recentFrom;
+    private long recentBytes;
+    private int reading;
+
+    public Watchers(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
+
+    /// How far the node has followed the history.
+    long revision() {
+        return follower == null ? keyspace.seenRevision() : follower.revision();
+    }
+
+    /// Runs the task once, when [#revision] may have risen.
+    void afterNextPage(Runnable task) {
+        awaitingRevision.add(task);
+    }
+
+    public void add(Watcher watcher) {
+        index.add(watcher);
+        if (follower == null) followAfter(Math.max(1, keyspace.seenRevision()));
+        resume(watcher);
+    }
+
+    public void remove(Watcher watcher) {
+        if (watcher.phase == Phase.ENDED) return;
+        watcher.phase = Phase.ENDED;
+        index.remove(watcher);
+        awaitingTurn.remove(watcher);
+        if (index.isEmpty()) follower = null;
+        if (index.isEmpty()) forgetRecent();
+    }
+
+    private void forgetRecent() {
+        recent.clear();
+        recentBytes = 0;
+    }
+
+    private void followAfter(long revision) {
+        follower = new HistoryReader(revision + 1);
+        recentFrom = revision + 1;
+        forgetRecent();
+        follow(follower);
+    }
+
+    private void follow(HistoryReader reader) {
+        if (!reader.equals(follower)) return;
+        keyspace.awaitChanges(new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true), WAIT, answer -> {
+            if (!reader.equals(follower)) return;
+            if (answer.isDone()) followed(reader, answer);
+            else if (answer.kind() == Answer.Kind.BUSY) follow(reader);
+            else keyspace.node().loop().schedule(RETRY_DELAY, () -> follow(reader));
+        });
+    }
+
+    private void followed(HistoryReader reader, Answer answer) {
+        Answer.Changes page = answer.as(Answer.Changes.class);
+        if (page.compacted() != 0) {
+            List<Watcher> all = index.all();
+            for (Watcher each : all) if (each.phase == Phase.IN_STEP) fallBehind(each, reader.revision() + 1);
+            followAfter(answer.revision());
+            all.forEach(this::resume);
+        } else {
+            List<Revision> revisions = reader.add(page);
+            follow(reader);
+            revisions.forEach(this::remember);
+            distribute(revisions);
+        }
+        List<Runnable> tasks = List.copyOf(awaitingRevision);
+        awaitingRevision.clear();
+        tasks.forEach(Runnable::run);
+    }
+
+    private void remember(Revision revision) {
+        recent.put(revision.number(), revision);
+        recentBytes += revision.bytes();
+        while (recentBytes > MAX_RECENT_BYTES) {
+            Revision oldest = Objects.requireNonNull(recent.pollFirstEntry()).getValue();
+            recentBytes -= oldest.bytes();
+            recentFrom = oldest.number() + 1;
+        }
+    }
+
+    private void distribute(List<Revision> revisions) {
+        List<Watcher> concerned = new ArrayList<>();
+        int messages = 0;
+        for (Revision revision : revisions) {
+            for (EncodedEvent event : revision.events())
+                index.forEach(event.kv().key(), watcher -> collect(watcher, event, concerned));
+            messages += concerned.size();
+            if (messages > MAX_SEPARATE_MESSAGES && revision.number() < revisions.getLast().number()) continue;
+            for (Watcher watcher : concerned) sendCollected(watcher, revision.number());
+            concerned.clear();
+        }
+    }
+
+    private static void collect(Watcher watcher, EncodedEvent event, List<Watcher> concerned) {
+        if (watcher.phase != Phase.IN_STEP || event.kv().modRevision() < watcher.next) return;
+        if (watcher.unsent.isEmpty()) {
+            watcher.unsent = new ArrayList<>();
+            concerned.add(watcher);
+        }
+        watcher.unsent.add(event);
+    }
+
+    private static void sendCollected(Watcher watcher, long revision) {
+        List<EncodedEvent> events = watcher.unsent;
+        watcher.unsent = List.of();
+        if (watcher.phase != Phase.IN_STEP) return;
+        if (watcher.isWritable()) send(watcher, events, revision, revision);
+        else fallBehind(watcher, events.getFirst().kv().modRevision());
+    }
+
+    private static void fallBehind(Watcher watcher, long firstMissed) {
+        watcher.phase = Phase.BEHIND;
+        watcher.next = Math.max(watcher.next, firstMissed);
+    }
+
+    private static void send(Watcher watcher, List<EncodedEvent> events, long through, long current) {
+        watcher.next = Math.max(watcher.next, through + 1);
+        if (!events.isEmpty()) watcher.changed(events, current);
+    }
+
+    /// Lets a watcher that is behind catch up, as far as its client reads.
+    public void resume(Watcher watcher) {
+        while (watcher.phase == Phase.BEHIND) {
+            if (watcher.next > revision()) {
+                watcher.phase = Phase.IN_STEP;
+                watcher.caughtUp();
+            } else if (!watcher.isWritable()) {
+                return;
+            } else if (watcher.next >= recentFrom) {
+                sendRecent(watcher);
+            } else if (reading < MAX_READING) {
+                reading++;
+                watcher.phase = Phase.READING;
+                read(watcher, new HistoryReader(watcher.next));
+            } else {
+                awaitingTurn.add(watcher);
+                return;
+            }
+        }
+    }
+
+    private void sendRecent(Watcher watcher) {
+        List<EncodedEvent> events = new ArrayList<>();
+        long bytes = 0;
+        long through = revision();
+        for (Revision revision : recent.tailMap(watcher.next).values()) {
+            if (bytes > MESSAGE_BYTES) {
+                through = revision.number() - 1;
+                break;
+            }
+            for (EncodedEvent event : revision.events())
+                if (watcher.keys.contains(event.kv().key()) && events.add(event)) bytes += event.bytes();
+        }
+        send(watcher, events, through, revision());
+    }
+
+    private void read(Watcher watcher, HistoryReader reader) {
+        Bytes request = Protobuf.encode(new Answer.ChangesRequest(reader.next(), watcher.keys, true, false));
+        keyspace.run(keyspace.node().cluster(), Step.CHANGES, request, answer -> {
+            if (watcher.phase == Phase.ENDED) endTurn(watcher);
+            else if (answer.isDone()) wasRead(watcher, reader, answer);
+            else keyspace.node().loop().schedule(RETRY_DELAY, () -> endTurn(watcher));
+        });
+    }
+
+    private void wasRead(Watcher watcher, HistoryReader reader, Answer answer) {
+        Answer.Changes page = answer.as(Answer.Changes.class);
+        if (page.compacted() != 0) {
+            remove(watcher);
+            watcher.compacted(page.compacted());
+        } else {
+            List<EncodedEvent> events = reader.add(page).stream().flatMap(revision -> revision.events().stream()).toList();
+            if (reader.revision() < watcher.next && watcher.next <= answer.revision()) {
+                read(watcher, reader);
+                return;
+            }
+            send(watcher, events, reader.revision(), answer.revision());
+        }
+        endTurn(watcher);
+    }
+
+    private void endTurn(Watcher watcher) {
+        reading--;
+        if (watcher.phase == Phase.READING) watcher.phase = Phase.BEHIND;
+        awaitingTurn.add(watcher);
+        while (reading < MAX_READING && !awaitingTurn.isEmpty()) {
+            Watcher first = awaitingTurn.iterator().next();
+            awaitingTurn.remove(first);
+            resume(first);
+        }
+    }
+}
