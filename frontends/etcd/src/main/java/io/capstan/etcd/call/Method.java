@@ -2,11 +2,9 @@ package io.capstan.etcd.call;
 
 /// One method of a service.
 ///
-/// @param path its path in gRPC, such as `/etcdserverpb.KV/Range`
-/// @param jsonPaths its paths after `/v3/`
 /// @param open begins a call, and returns what gets its requests
 public record Method<Q extends Record>(
-        String path, List<String> jsonPaths, Class<Q> request, Class<? extends Record> response, Shape shape,
+        String name, Class<Q> request, Class<? extends Record> response, Shape shape,
         Function<Call, Receiver<Q>> open) {
     public enum Shape {
         UNARY,
@@ -25,9 +23,5 @@ public record Method<Q extends Record>(
     /// Answers a call with one request.
     public interface Handler<Q> {
         void handle(Call call, Q request, Bytes encoded);
-    }
-
-    public String name() {
-        return path.substring(path.lastIndexOf('/') + 1);
     }
 }

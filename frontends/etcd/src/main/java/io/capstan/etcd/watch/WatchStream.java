@@ -135,7 +135,7 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         if (progressRequests == 0 || !call.isWritable()) return;
         for (StreamWatcher watch : watches.values()) if (watch.phase != Watcher.Phase.IN_STEP) return;
         long revision = watches.isEmpty() ? keyspace.seenRevision() : watchers.revision();
-        if (revision < Math.max(progressRevision, highestRevision)) watchers.afterNextPage(reportProgress);
+        if (watchers.isDistributing() || revision < Math.max(progressRevision, highestRevision)) watchers.afterNextPage(reportProgress);
         else for (; progressRequests > 0; progressRequests--) sendProgress(ALL_WATCHES, revision);
     }
 

@@ -36,6 +36,7 @@ public final class Watchers {
     private long recentFrom;
     private long recentBytes;
     private int reading;
+    private boolean isDistributing;
 
     public Watchers(Keyspace keyspace) {
         this.keyspace = keyspace;
@@ -44,6 +45,11 @@ public final class Watchers {
     /// How far the node has followed the history.
     long revision() {
         return follower == null ? keyspace.seenRevision() : follower.revision();
+    }
+
+    /// If so, watchers that are in step have not got all of [#revision] yet.
+    boolean isDistributing() {
+        return isDistributing;
     }
 
     /// Runs the task once, when [#revision] may have risen.
@@ -99,7 +105,9 @@ public final class Watchers {
             List<Revision> revisions = reader.add(page);
             follow(reader);
             revisions.forEach(this::remember);
+            isDistributing = true;
             distribute(revisions);
+            isDistributing = false;
         }
         List<Runnable> tasks = List.copyOf(awaitingRevision);
         awaitingRevision.clear();

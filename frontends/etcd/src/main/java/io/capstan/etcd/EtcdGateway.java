@@ -1,0 +1,139 @@
+package io.capstan.etcd;
+
+/// Serves etcd's v3 API on one node. It finds the method of a request, and starts the call once it
+/// knows the user and the keyspace exists.
+public final class EtcdGateway implements Gateway.OverHttp {
+    /// More calls that wait for events, such as watch streams and locks, are refused.
+    private static final int MAX_LASTING_CALLS = 100_000;
+
+    /// Streams that require a leader end after so many checks in a row have found none.
+    private static final int CHECKS_WITHOUT_LEADER = 3;
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final List<String> WITHOUT_LOGIN = List.of("Authenticate", "MemberList");
+    private static final List<String> WAITING = List.of("Lock", "Campaign");
+
+    private final GatewayNode node;
+    private final Keyspace keyspace;
+    private final Tokens tokens;
+    private final Methods methods;
+    private final Set<Call> lasting = new LinkedHashSet<>();
+    private boolean isChecking;
+    private int checksWithoutLeader;
+
+    public EtcdGateway(GatewayNode node) {
+        this.node = node;
+        keyspace = new Keyspace(node);
+        tokens = new Tokens(node);
+        methods = new Methods(keyspace, new Access(node.users()), tokens);
+    }
+
+    @Override
+    public void start() {
+        keyspace.start();
+        keyspace.onReplacement(() -> endLasting(_ -> true, new Status(Status.UNAVAILABLE, "capstan: the keyspace was dropped")));
+    }
+
+    @Override
+    public void stop() {
+        endLasting(_ -> true, new Status(Status.UNAVAILABLE, "etcdserver: server stopped"));
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) {
+        boolean isGrpc = GrpcCall.isGrpc(exchange);
+        Method<?> method = isGrpc ? methods.ofGrpc(exchange.path()) : methods.ofJson(exchange.path());
+        if (method == null && isGrpc) new GrpcCall(exchange, 0).close(GrpcStatus.UNIMPLEMENTED, "unknown method " + exchange.path());
+        else if (method == null) new Pages(keyspace).serve(exchange);
+        else if (!exchange.method().equals("POST")) Pages.refuseMethod(exchange);
+        else new Opening<>(Call.of(exchange, method, keyspace), method).begin();
+    }
+
+    private void keep(Call call) {
+        if (lasting.size() >= MAX_LASTING_CALLS) throw EtcdError.TOO_MANY_REQUESTS.exception();
+        lasting.add(call);
+        call.onClose(() -> lasting.remove(call));
+        if (!isChecking) checkLeader();
+    }
+
+    private void checkLeader() {
+        checksWithoutLeader = keyspace.leader().isPresent() || !isChecking ? 0 : checksWithoutLeader + 1;
+        if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER) endLasting(Call::requiresLeader, EtcdError.NO_LEADER.status());
+        isChecking = !lasting.isEmpty();
+        if (isChecking) node.loop().schedule(CHECK_INTERVAL, this::checkLeader);
+    }
+
+    private void endLasting(Predicate<Call> chosen, Status status) {
+        for (Call call : List.copyOf(lasting)) if (chosen.test(call)) call.close(status);
+    }
+
+    /// Holds a call's requests until its method can take them.
+    private final class Opening<Q extends Record> {
+        private final Call call;
+        private final Method<Q> method;
+        private final List<Runnable> early = new ArrayList<>(0);
+        private Method.@Nullable Receiver<Q> receiver;
+        private boolean isPaused;
+
+        Opening(Call call, Method<Q> method) {
+            this.call = call;
+            this.method = method;
+        }
+
+        void begin() {
+            if (WITHOUT_LOGIN.contains(method.name())) open();
+            else tokens.identify(call, this::awaitKeyspace);
+            call.read(message -> pass(to -> to.request(decode(message), message)), () -> pass(Method.Receiver::end));
+        }
+
+        private void awaitKeyspace() {
+            if (keyspace.exists()) {
+                if (call.requiresLeader() && keyspace.leader().isEmpty()) awaitLeader();
+                else open();
+                return;
+            }
+            keyspace.create(status -> {
+                if (status.equals(Status.OK)) open();
+                else call.close(status);
+            });
+        }
+
+        /// A node that has just started may only not have heard of the leader yet.
+        private void awaitLeader() {
+            Runnable cancel = node.loop().schedule(CHECK_INTERVAL, () -> call.close(EtcdError.NO_LEADER.status()));
+            keyspace.run(call, Step.SUMMARY, Bytes.EMPTY, call.then(_ -> {
+                cancel.run();
+                open();
+            }));
+        }
+
+        private void open() {
+            call.attempt(() -> {
+                if (method.shape() != Method.Shape.UNARY || WAITING.contains(method.name())) keep(call);
+                receiver = method.open().apply(call);
+            });
+            early.forEach(Runnable::run);
+            early.clear();
+            if (isPaused) call.exchange().pauseBody(false);
+        }
+
+        private void pass(Consumer<Method.Receiver<Q>> event) {
+            Method.Receiver<Q> ready = receiver;
+            if (ready != null) {
+                call.attempt(() -> event.accept(ready));
+            } else if (!call.isClosed()) {
+                early.add(() -> pass(event));
+                isPaused = true;
+                call.exchange().pauseBody(true);
+            }
+        }
+
+        private Q decode(Bytes message) {
+            try {
+                return Protobuf.decode(method.request(), message);
+            } catch (MalformedDataException e) {
+                throw new StatusException(new Status(Status.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.capstan.etcd.auth;
+
+import io.capstan.core.access.Privilege;
+import io.capstan.etcd.message.Auth.Permission;
+
+/// Decides what the user of a call may do with the keys. Several permissions together can cover a
+/// range. A node without security allows everything.
+public final class Access {
+    private static final Grant ADMINISTER = Grant.on(Privilege.ADMINISTER, Keyspace.TABLE);
+
+    private final Users users;
+
+    /// Each user's permissions in the order of their keys, as long as the roles are `roles`.
+    private final Map<String, List<Permission>> byUser = new TreeMap<>();
+
+    private Roles roles = Roles.INITIAL;
+
+    public Access(Users users) {
+        this.users = users;
+    }
+
+    public boolean isUnrestricted(Call call) {
+        return covers(call, Privilege.READ, Keys.ALL) && covers(call, Privilege.WRITE, Keys.ALL);
+    }
+
+    /// A denial goes to the audit log.
+    public boolean allows(Call call, Privilege privilege, Keys keys) {
+        return covers(call, privilege, keys) || has(call, RolePermissions.grant(privilege, Bytes.EMPTY));
+    }
+
+    public void require(Call call, Privilege privilege, Keys keys) {
+        if (!allows(call, privilege, keys)) throw EtcdError.PERMISSION_DENIED.exception();
+    }
+
+    /// For what names no key, such as a new lease.
+    public void requireSome(Call call, Privilege privilege) {
+        if (users.isSecure() && permissions(call).stream().noneMatch(each -> gives(each, privilege))) require(call, privilege, Keys.ALL);
+    }
+
+    public void requireAdministrator(Call call) {
+        require(call, ADMINISTER);
+    }
+
+    void require(Call call, Grant needed) {
+        if (!has(call, needed)) throw EtcdError.PERMISSION_DENIED.exception();
+    }
+
+    private boolean has(Call call, Grant needed) {
+        return users.denial(call.user(), call.exchange().client(), needed).isEmpty();
+    }
+
+    private boolean covers(Call call, Privilege privilege, Keys keys) {
+        if (!users.isSecure()) return true;
+        Bytes uncovered = keys.key();
+        Bytes until = keys.until();
+        for (Permission permission : permissions(call)) {
+            if (!gives(permission, privilege) || !permission.keys().contains(uncovered)) continue;
+            uncovered = permission.keys().until();
+            if (uncovered.isEmpty() || (!until.isEmpty() && uncovered.compareTo(until) >= 0)) return true;
+        }
+        return false;
+    }
+
+    private static boolean gives(Permission permission, Privilege privilege) {
+        return RolePermissions.privileges(permission.type()).contains(privilege);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // roles are immutable, and replaced when they change
+    private List<Permission> permissions(Call call) {
+        if (roles != users.roles()) byUser.clear();
+        roles = users.roles();
+        if (roles.user(call.user().name()).isEmpty()) return List.of();
+        return byUser.computeIfAbsent(call.user().name(), name -> roles.withEffective(name).stream()
+                .flatMap(role -> RolePermissions.of(roles, role).stream()).sorted(Comparator.comparing(Permission::key)).toList());
+    }
+}

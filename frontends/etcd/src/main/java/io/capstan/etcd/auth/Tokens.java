@@ -1,0 +1,112 @@
+package io.capstan.etcd.auth;
+
+import io.capstan.core.request.Result;
+import io.capstan.serving.session.User;
+import java.security.MessageDigest;
+
+/// The tokens that `Authenticate` returns. Each is valid on all nodes for a day, or until its user's
+/// password changes. The table holds only digests, so reading it gives nobody a token.
+public final class Tokens {
+    private static final String TABLE = "etcd-tokens";
+    private static final Duration LIFE = Duration.ofDays(1);
+    private static final int FORMAT = 1;
+
+    /// The node forgets the oldest, and reads it again when it is used.
+    private static final int MAX_KNOWN = 10_000;
+
+    /// A row of the table. `salt` is that of the password with which the user logged in.
+    public record Login(int format, String user, Bytes salt, long endMillis) {}
+
+    private final GatewayNode node;
+    private final LinkedHashMap<String, Login> known = new LinkedHashMap<>();
+
+    public Tokens(GatewayNode node) {
+        this.node = node;
+    }
+
+    /// Finds the call's user by its token, or else by its certificate, and then runs `then`.
+    public void identify(Call call, Runnable then) {
+        if (!node.users().isSecure()) {
+            then.run();
+            return;
+        }
+        String token = Optional.ofNullable(call.metadata("token")).orElse(call.metadata("authorization"));
+        if (token == null || token.isEmpty()) {
+            Optional<User> certified = call.exchange().client().certifiedUser();
+            certified.ifPresent(call::identify);
+            if (certified.isPresent()) then.run();
+            else call.close(EtcdError.USER_EMPTY.status());
+        } else if (known.get(token) instanceof Login login) {
+            accept(call, login, then);
+        } else {
+            lookUp(call, token, then);
+        }
+    }
+
+    private void lookUp(Call call, String token, Runnable then) {
+        Optional<TableEntry> table = node.view().table(TABLE);
+        if (table.isEmpty()) {
+            call.close(EtcdError.INVALID_TOKEN.status());
+            return;
+        }
+        node.cluster().get(table.get().id(), Consistency.LINEARIZABLE, digest(token), outcome -> {
+            if (!(outcome instanceof Outcome.Done done && done.result() instanceof Result.Rows found)) {
+                call.close(Keyspace.statusOf(outcome));
+            } else if (found.rows().isEmpty()) {
+                call.close(EtcdError.INVALID_TOKEN.status());
+            } else {
+                Login login = Protobuf.decode(Login.class, found.rows().getFirst().value().compact());
+                remember(token, login);
+                accept(call, login, then);
+            }
+        });
+    }
+
+    private void accept(Call call, Login login, Runnable then) {
+        if (login.format() == FORMAT && login.endMillis() > node.loop().wallMillis() && saltOf(login.user()).equals(Optional.of(login.salt()))) {
+            call.identify(new User(login.user()));
+            then.run();
+        } else {
+            call.close(EtcdError.INVALID_TOKEN.status());
+        }
+    }
+
+    private Optional<Bytes> saltOf(String user) {
+        return node.users().roles().user(user).flatMap(Role::password).map(PasswordVerifier::salt);
+    }
+
+    /// Checks the password, and passes a new token to `then`.
+    void issue(Call call, String name, String password, Consumer<String> then) {
+        Bytes salt = saltOf(name).orElse(Bytes.EMPTY);
+        call.exchange().client().logIn(name, password,
+                user -> store(call, new Login(FORMAT, user.name(), salt, node.loop().wallMillis() + LIFE.toMillis()), then),
+                _ -> call.close(EtcdError.AUTH_FAILED.status()));
+    }
+
+    private void store(Call call, Login login, Consumer<String> then) {
+        String token = Bytes.ofLong(node.loop().randomLong()).concat(Bytes.ofLong(node.loop().randomLong())).hex();
+        List<Mutation> put = List.of(new Mutation.Put(digest(token), Protobuf.encode(login), Bytes.EMPTY, new Expiry.After(LIFE)));
+        Consumer<Outcome> failed = outcome -> call.close(Keyspace.statusOf(outcome));
+        node.cluster().ensureTable(TABLE, Collections.singletonMap("shards", "1"), table -> node.cluster().write(table.id(), List.of(), put, outcome -> {
+            if (outcome instanceof Outcome.Done) {
+                remember(token, login);
+                then.accept(token);
+            } else {
+                failed.accept(outcome);
+            }
+        }), failed);
+    }
+
+    private void remember(String token, Login login) {
+        known.put(token, login);
+        if (known.size() > MAX_KNOWN) known.pollFirstEntry();
+    }
+
+    private static Bytes digest(String token) {
+        try {
+            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(token).toArray()));
+        } catch (java.security.NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

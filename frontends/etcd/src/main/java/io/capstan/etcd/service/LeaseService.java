@@ -1,0 +1,121 @@
+package io.capstan.etcd.service;
+
+import io.capstan.core.access.Privilege;
+
+/// The service `Lease`. To use, renew or revoke a lease, a user must be allowed to write all keys
+/// that are attached to it.
+record LeaseService(Keyspace keyspace, Access access) {
+    /// While a stream has more renewals waiting, its client is slowed down.
+    private static final int MAX_WAITING_RENEWALS = 1024;
+
+    /// More renewals of a stream wait until the earlier ones are answered.
+    private static final int MAX_RENEWALS_IN_FLIGHT = 64;
+
+    /// Runs `then` if the user may write the keys of these leases.
+    void authorize(Call call, List<Long> ids, Runnable then) {
+        if (access.isUnrestricted(call)) then.run();
+        else authorizeEach(call, ids.stream().filter(id -> id != 0).distinct().iterator(), then);
+    }
+
+    private void authorizeEach(Call call, Iterator<Long> ids, Runnable then) {
+        if (!ids.hasNext()) {
+            then.run();
+            return;
+        }
+        keyspace.run(call, Step.TIME_TO_LIVE, new Lease.TimeToLiveRequest(ids.next(), true), call.then(answer -> {
+            requireForKeys(call, Privilege.WRITE, answer);
+            authorizeEach(call, ids, then);
+        }));
+    }
+
+    private void requireForKeys(Call call, Privilege privilege, Answer timeToLive) {
+        for (Bytes key : timeToLive.as(Lease.TimeToLiveResponse.class).keys()) access.require(call, privilege, Keys.only(key));
+    }
+
+    void grant(Call call, Lease.GrantRequest request, Bytes encoded) {
+        access.requireSome(call, Privilege.WRITE);
+        keyspace.run(call, Step.GRANT, request, call::reply);
+    }
+
+    void revoke(Call call, Lease.Id request, Bytes encoded) {
+        access.requireSome(call, Privilege.WRITE);
+        authorize(call, List.of(request.id()), () -> keyspace.run(call, Step.REVOKE, request, answer -> {
+            if (answer.kind() == Answer.Kind.OPENED) keyspace.complete(call, answer, () -> call.reply(answer.revision() + 1));
+            else call.reply(answer);
+        }));
+    }
+
+    void timeToLive(Call call, Lease.TimeToLiveRequest request, Bytes encoded) {
+        keyspace.run(call, Step.TIME_TO_LIVE, request, call.then(answer -> {
+            if (!access.isUnrestricted(call)) requireForKeys(call, Privilege.READ, answer);
+            call.reply(answer);
+        }));
+    }
+
+    void list(Call call, Header.Empty request, Bytes encoded) {
+        access.requireSome(call, Privilege.READ);
+        keyspace.run(call, Step.LEASES, Bytes.EMPTY, call::reply);
+    }
+
+    Method.Receiver<Lease.Id> keepAlive(Call call) {
+        Renewals renewals = new Renewals(call);
+        call.exchange().onWritable(renewals::advance);
+        return renewals;
+    }
+
+    private static final class Renewal {
+        final Lease.Id lease;
+        @Nullable Answer answer;
+
+        Renewal(Lease.Id lease) {
+            this.lease = lease;
+        }
+    }
+
+    /// One stream of renewals. They run at the same time, and are answered in order.
+    private final class Renewals implements Method.Receiver<Lease.Id> {
+        private final Call call;
+        private final ArrayDeque<Renewal> waiting = new ArrayDeque<>();
+        private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>();
+        private boolean hasEnded;
+        private boolean isPaused;
+
+        Renewals(Call call) {
+            this.call = call;
+        }
+
+        @Override
+        public void request(Lease.Id lease, Bytes encoded) {
+            access.requireSome(call, Privilege.WRITE);
+            waiting.add(new Renewal(lease));
+            advance();
+        }
+
+        @Override
+        public void end() {
+            hasEnded = true;
+            advance();
+        }
+
+        void advance() {
+            while (!inFlight.isEmpty() && inFlight.element().answer instanceof Answer answer) {
+                inFlight.remove();
+                call.send(call.message(answer.revision(), answer.body().length()).raw(answer.body()));
+            }
+            while (!waiting.isEmpty() && inFlight.size() < MAX_RENEWALS_IN_FLIGHT && call.isWritable()) renew(waiting.remove());
+            if (isPaused != (waiting.size() > MAX_WAITING_RENEWALS)) {
+                isPaused = !isPaused;
+                call.exchange().pauseBody(isPaused);
+            }
+            if (hasEnded && waiting.isEmpty() && inFlight.isEmpty()) call.close(Status.OK);
+        }
+
+        private void renew(Renewal renewal) {
+            inFlight.add(renewal);
+            authorize(call, List.of(renewal.lease.id()), () -> keyspace.run(call, Step.RENEW, renewal.lease, call.then(answer -> {
+                renewal.answer = answer;
+                advance();
+            })));
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.capstan.etcd.service;
+
+import io.capstan.serving.http.Header;
+import io.capstan.serving.json.Json;
+
+/// The pages beside the API, which need no login: `/version`, `/health`, `/livez` and `/readyz`.
+public record Pages(Keyspace keyspace) {
+    private static final List<Header> JSON = List.of(new Header("content-type", "application/json"));
+    private static final List<Header> TEXT = List.of(new Header("content-type", "text/plain; charset=utf-8"));
+
+    public void serve(HttpExchange exchange) {
+        switch (exchange.path()) {
+            case "/version" -> get(exchange, () -> exchange.respond(200, JSON, JsonText.print(new Json.Obj().put("etcdserver", ClusterService.VERSION).put("etcdcluster", "3.5.0"))));
+            case "/health" -> get(exchange, () -> check(exchange, isHealthy -> exchange.respond(isHealthy ? 200 : 503, JSON, JsonText.print(new Json.Obj().put("health", isHealthy.toString())))));
+            case "/readyz" -> get(exchange, () -> check(exchange, isHealthy -> text(exchange, isHealthy ? 200 : 503, isHealthy ? "ok" : "not ready")));
+            case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
+            default -> text(exchange, 404, exchange.path().startsWith("/v3") ? "Not Found" : "404 page not found");
+        }
+    }
+
+    private static void get(HttpExchange exchange, Runnable page) {
+        if (exchange.method().equals("GET")) page.run();
+        else refuseMethod(exchange);
+    }
+
+    public static void refuseMethod(HttpExchange exchange) {
+        text(exchange, 405, "Method Not Allowed");
+    }
+
+    private static void text(HttpExchange exchange, int status, String line) {
+        exchange.respond(status, TEXT, Bytes.utf8(line + "\n"));
+    }
+
+    /// A probe does not create the table.
+    private void check(HttpExchange exchange, Consumer<Boolean> then) {
+        Consumer<Answer> judge = answer -> then.accept(answer.isDone() && answer.as(Answer.Summary.class).alarms().isEmpty());
+        if (!keyspace.exists()) then.accept(true);
+        else if (exchange.query().contains("serializable=true")) keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
+        else if (keyspace.leader().isEmpty()) then.accept(false);
+        else keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
+    }
+}
