@@ -20,6 +20,7 @@ import io.capstan.cli.job.ShardMoveCommand;
 import io.capstan.cli.kv.CrdtCommand;
 import io.capstan.cli.kv.KvCommand;
 import io.capstan.cli.logs.LogsCommand;
+import io.capstan.cli.migrate.MigrateCommand;
 import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
 import io.capstan.cli.overload.LimitCommand;
@@ -174,6 +175,7 @@ public final class Capstan {
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));
         verbs.put("limit", () -> new LimitCommand(terminal));
         verbs.put("backup", () -> BackupCommand.with(terminal));
+        verbs.put("migrate", () -> MigrateCommand.with(terminal));
         verbs.put("recover", () -> new RecoverCommand(terminal));
         verbs.put("upgrade", () -> new UpgradeCommand(terminal));
         verbs.put("cert", () -> new CertCommand(terminal));

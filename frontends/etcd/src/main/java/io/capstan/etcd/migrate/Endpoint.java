@@ -1,0 +1,13 @@
+package io.capstan.etcd.migrate;
+
+/// A server of etcd's API. Calls wait for their answer, repeat what may pass, and throw
+/// [MigrationFailure] otherwise.
+public interface Endpoint {
+    /// @param path the JSON path after `/v3/`
+    <R extends Record> R call(String path, Record request, Class<R> response);
+
+    /// The next message of a watch on all keys; empty if none came within `wait`, or the watch broke.
+    ///
+    /// @param firstRevision where the watch begins, if none is open
+    Optional<Watch.WatchResponse> nextChanges(long firstRevision, Duration wait);
+}

@@ -1,0 +1,30 @@
+package io.capstan.etcd.migrate;
+
+/// Reads all keys of a server at one revision, in pages that grow while they are small.
+final class KeysAtRevision {
+    private static final int MAX_PAGE_KEYS = 16_384;
+    private static final int SMALL_PAGE_BYTES = 2 << 20;
+
+    private final Endpoint server;
+    private final long revision;
+    private Iterator<KeyValue> page = Collections.emptyIterator();
+    private @Nullable Keys rest = Keys.ALL;
+    private int limit = 32;
+
+    KeysAtRevision(Endpoint server, long revision) {
+        this.server = server;
+        this.revision = revision;
+    }
+
+    /// Null after the last.
+    @Nullable KeyValue next() {
+        if (!page.hasNext() && rest != null) {
+            Kv.RangeResponse found = server.call("kv/range", Kv.RangeRequest.of(rest, limit, revision), Kv.RangeResponse.class);
+            page = found.kvs().iterator();
+            rest = found.more() ? rest.from(found.kvs().getLast().key().concat(Keys.ZERO)) : null;
+            boolean isSmall = found.kvs().stream().mapToLong(kv -> kv.value().length()).sum() < SMALL_PAGE_BYTES;
+            limit = Math.clamp(isSmall ? limit * 2L : limit / 2, 1, MAX_PAGE_KEYS);
+        }
+        return page.hasNext() ? page.next() : null;
+    }
+}
