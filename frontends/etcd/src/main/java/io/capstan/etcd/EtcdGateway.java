@@ -1,5 +1,33 @@
 package io.capstan.etcd;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.auth.Tokens;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.call.Method;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.StatusException;
+import io.capstan.etcd.service.Methods;
+import io.capstan.etcd.service.Pages;
+import io.capstan.serving.Gateway;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.http.GrpcCall;
+import io.capstan.serving.http.GrpcStatus;
+import io.capstan.serving.http.HttpExchange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /// Serves etcd's v3 API on one node. It finds the method of a request, and starts the call once it
 /// knows the user and the keyspace exists.
 public final class EtcdGateway implements Gateway.OverHttp {

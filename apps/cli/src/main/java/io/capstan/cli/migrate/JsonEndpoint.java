@@ -1,13 +1,31 @@
 package io.capstan.cli.migrate;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.etcd.message.Auth;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.ProtoJson;
+import io.capstan.etcd.message.Watch;
+import io.capstan.etcd.migrate.MigrationFailure;
 import io.capstan.serving.json.Json;
+import io.capstan.serving.json.MalformedJson;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A server of etcd's API, through its JSON paths. After a failure it tries its next address.
 final class JsonEndpoint implements Endpoint, AutoCloseable {

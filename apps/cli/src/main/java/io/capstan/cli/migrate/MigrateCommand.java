@@ -1,5 +1,6 @@
 package io.capstan.cli.migrate;
 
+import io.capstan.cli.common.Terminal;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

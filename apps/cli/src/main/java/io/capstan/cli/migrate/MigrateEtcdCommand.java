@@ -1,8 +1,17 @@
 package io.capstan.cli.migrate;
 
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.LoginOptions;
+import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.security.Credentials;
+import io.capstan.etcd.message.Auth;
+import io.capstan.etcd.migrate.MigrationFailure;
+import io.capstan.etcd.migrate.Migrator;
 import java.net.http.HttpClient;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

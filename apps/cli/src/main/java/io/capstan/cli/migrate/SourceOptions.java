@@ -1,13 +1,23 @@
 package io.capstan.cli.migrate;
 
+import io.capstan.cli.common.LoginOptions;
+import io.capstan.cli.common.PasswordInput;
+import io.capstan.client.net.security.CertificateFiles;
+import io.capstan.client.net.security.CredentialsException;
+import io.capstan.etcd.message.Auth;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// How to reach the etcd that is copied.

@@ -1,7 +1,19 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Roles;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.Auth.Permission;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.Keys;
+import io.capstan.serving.access.Users;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Decides what the user of a call may do with the keys. Several permissions together can cover a
 /// range. A node without security allows everything.

@@ -1,7 +1,26 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleNames;
+import io.capstan.core.access.Roles;
+import io.capstan.core.request.Outcome;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.message.Auth;
 import io.capstan.etcd.message.Auth.Permission;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.StatusException;
+import io.capstan.serving.access.Users;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The service `Auth`, on Capstan's users and roles. It is on in a secure cluster, and off in others.
 ///

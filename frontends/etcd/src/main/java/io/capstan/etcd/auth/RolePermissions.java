@@ -1,8 +1,23 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.Roles;
+import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.Auth.Permission;
 import io.capstan.etcd.message.Auth.PermissionType;
+import io.capstan.etcd.message.Keys;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// etcd's permissions as parts of Capstan's roles. One for a prefix is a grant on the keyspace's
 /// table. Grants know no single keys or other ranges, so these are attributes of the role.

@@ -1,8 +1,27 @@
 package io.capstan.etcd.auth;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.Role;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
 import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The tokens that `Authenticate` returns. Each is valid on all nodes for a day, or until its user's
 /// password changes. The table holds only digests, so reading it gives nobody a token.

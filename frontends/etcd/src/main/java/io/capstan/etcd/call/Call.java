@@ -1,8 +1,22 @@
 package io.capstan.etcd.call;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.ProtobufWriter;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.StatusException;
+import io.capstan.serving.GatewayNode;
 import io.capstan.serving.GatewayNode.Ending;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.http.GrpcCall;
+import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.User;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One call of a client, in either encoding. Messages pass through it in protobuf. Once it is
 /// closed, by either side, it ignores what is sent.

@@ -1,5 +1,14 @@
 package io.capstan.etcd.call;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Status;
+import io.capstan.serving.http.GrpcCall;
+import io.capstan.serving.http.GrpcStatus;
+import io.capstan.serving.http.HttpExchange;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /// A call in gRPC.
 final class CallOverGrpc extends Call {
     private static final List<GrpcStatus> CODES = List.of(GrpcStatus.values());

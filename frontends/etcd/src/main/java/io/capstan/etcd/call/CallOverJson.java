@@ -1,7 +1,19 @@
 package io.capstan.etcd.call;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.etcd.message.ProtoJson;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.StatusException;
 import io.capstan.serving.http.Header;
+import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.json.Json;
+import io.capstan.serving.json.MalformedJson;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A call on one of the JSON paths. A stream of requests is a sequence of objects, and each answer
 /// of a stream is a line `{"result": ...}`.

@@ -1,11 +1,39 @@
 package io.capstan.etcd.call;
 
+import io.capstan.client.ClientRequest;
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.RowKeys;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Status;
+import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// This node's way to the keyspace's program. Every step gets one [Answer]; a refusal or an unknown
 /// outcome is one that has failed.

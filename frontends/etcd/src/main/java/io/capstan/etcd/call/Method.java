@@ -1,5 +1,8 @@
 package io.capstan.etcd.call;
 
+import io.capstan.core.Bytes;
+import java.util.function.Function;
+
 /// One method of a service.
 ///
 /// @param open begins a call, and returns what gets its requests

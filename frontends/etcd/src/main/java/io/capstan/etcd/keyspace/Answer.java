@@ -1,5 +1,13 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.Watch;
+import java.util.List;
+
 /// The output of the keyspace's program, in protobuf.
 ///
 /// @param revision the current one

@@ -1,5 +1,14 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.etcd.message.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// One put or deletion of a key, as it is stored.
 ///
 /// The changes of a key form a skip list: `earlier` holds the places of the previous change, and of

@@ -1,5 +1,14 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /// The keys at any revision since the last compaction, during one run of the program.
 ///
 /// Invariants

@@ -1,5 +1,7 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.etcd.message.Migration;
+
 /// One step of a migration. The first one claims a keyspace that no client has written, and removes
 /// what an abandoned migration has left there. Clients cannot write until the last one.
 record Import(ProgramRows rows, State state, History history, Leases leases) {

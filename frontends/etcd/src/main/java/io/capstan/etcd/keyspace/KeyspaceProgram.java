@@ -1,6 +1,9 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.Answer.Kind;
+import io.capstan.etcd.message.Kv;
+import org.jspecify.annotations.Nullable;
 
 /// The program that holds etcd's keyspace in one partition. Its arguments are a [Step] and a
 /// request in protobuf, and its output is an [Answer]. [RowKeys] lists its rows.

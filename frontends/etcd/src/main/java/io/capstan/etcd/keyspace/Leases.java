@@ -1,5 +1,9 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Lease;
+import java.util.List;
+
 /// The leases of the keyspace. A renewal is an entry of the log that moves the lease's [Deadline].
 ///
 /// Invariants

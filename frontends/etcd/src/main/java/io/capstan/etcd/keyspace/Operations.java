@@ -1,5 +1,9 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv.Compare;
 import io.capstan.etcd.message.Kv.CompareTarget;
 import io.capstan.etcd.message.Kv.DeleteRangeRequest;
@@ -12,6 +16,9 @@ import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.ResponseOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
 import io.capstan.etcd.message.Kv.TxnResponse;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Range, Put, DeleteRange and Txn. Every error is found before the first write.
 ///

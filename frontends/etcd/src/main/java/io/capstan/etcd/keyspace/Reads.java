@@ -1,6 +1,12 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Watch;
+import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The queries that only the gateway makes: pages of a range, changes, and the hash.
 final class Reads {

@@ -1,9 +1,15 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RangeResponse;
 import io.capstan.etcd.message.Kv.SortOrder;
 import io.capstan.etcd.message.Kv.SortTarget;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Counts, filters, sorts and cuts the keys of a range, which it is given in order.
 ///

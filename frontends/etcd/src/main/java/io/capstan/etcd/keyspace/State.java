@@ -1,5 +1,11 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.request.Row;
+import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.Keys;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// The keyspace's counters and its unfinished work: one row, which a run reads at its start and
 /// writes at its end.
 ///

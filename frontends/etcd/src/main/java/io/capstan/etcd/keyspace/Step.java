@@ -1,5 +1,10 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
+import java.util.List;
+
 /// What one run of the keyspace's program does. Logs hold the numbers.
 public enum Step {
     RANGE(1),

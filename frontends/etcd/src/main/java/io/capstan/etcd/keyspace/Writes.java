@@ -1,9 +1,14 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
 import io.capstan.etcd.keyspace.Answer.Kind;
 import io.capstan.etcd.keyspace.State.OpenDeletion;
+import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.Cluster.AlarmAction;
 import io.capstan.etcd.message.Cluster.AlarmType;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Migration;
 
 /// One command of the keyspace.
 ///

@@ -1,5 +1,9 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// The messages of the service `etcdserverpb.Auth`.
 public interface Auth {
     /// A request to authenticate or to change a password.

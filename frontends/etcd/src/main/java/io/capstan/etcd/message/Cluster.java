@@ -1,5 +1,8 @@
 package io.capstan.etcd.message;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// The messages of the services `etcdserverpb.Cluster` and `etcdserverpb.Maintenance`.
 public interface Cluster {
     record Member(@Field(name = "ID", unsigned = true) long id, String name, @Field(name = "peerURLs") List<String> peerUrls,

@@ -1,5 +1,8 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+import org.jspecify.annotations.Nullable;
+
 /// The messages of the services `v3lockpb.Lock` and `v3electionpb.Election`.
 public interface Concurrency {
     record LockRequest(Bytes name, long lease) {}

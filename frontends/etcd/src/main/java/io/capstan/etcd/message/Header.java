@@ -1,5 +1,7 @@
 package io.capstan.etcd.message;
 
+import org.jspecify.annotations.Nullable;
+
 /// The first field of every answer.
 public record Header(
         @Field(unsigned = true) long clusterId,

@@ -1,5 +1,7 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+
 /// A key at one revision. After a deletion it has only `key` and `modRevision`.
 public record KeyValue(
         Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {

@@ -1,5 +1,7 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+
 /// The keys that a request names: `key` alone if `end` is empty, all from `key` on if `end` is one
 /// zero byte, and otherwise those in [key, end).
 public record Keys(Bytes key, Bytes end) {

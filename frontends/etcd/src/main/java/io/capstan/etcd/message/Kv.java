@@ -1,5 +1,10 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /// The messages of the service `etcdserverpb.KV`.
 public interface Kv {
     enum SortOrder { NONE, ASCEND, DESCEND, UNRECOGNIZED }

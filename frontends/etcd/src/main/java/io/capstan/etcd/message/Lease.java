@@ -1,5 +1,9 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// The messages of the service `etcdserverpb.Lease`. Times are in seconds.
 public interface Lease {
     /// A request to revoke or to renew, and an element of the list.

@@ -1,5 +1,7 @@
 package io.capstan.etcd.message;
 
+import java.util.List;
+
 /// The messages of Capstan's own service `capstan.Migration`, with which `capstan migrate etcd`
 /// writes keys with the revisions that they have in their source.
 public interface Migration {

@@ -1,5 +1,7 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.message.Schema.Slot;
 
 /// Reads and writes the records of [Schema] in the wire format of proto3. Unknown fields are

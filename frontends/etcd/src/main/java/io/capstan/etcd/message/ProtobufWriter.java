@@ -1,6 +1,9 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
 import io.capstan.etcd.message.Schema.Slot;
+import java.util.Arrays;
+import java.util.List;
 
 /// Writes protobuf. Encoded fields can be appended as they are, so an event is encoded once for all
 /// its watchers, and an answer of the keyspace gets its header without being decoded.

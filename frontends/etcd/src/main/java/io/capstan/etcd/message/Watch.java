@@ -1,5 +1,9 @@
 package io.capstan.etcd.message;
 
+import io.capstan.core.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// The messages of the service `etcdserverpb.Watch`.
 public interface Watch {
     enum Filter { NOPUT, NODELETE, UNRECOGNIZED }

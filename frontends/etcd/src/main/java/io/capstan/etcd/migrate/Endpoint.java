@@ -1,5 +1,9 @@
 package io.capstan.etcd.migrate;
 
+import io.capstan.etcd.message.Watch;
+import java.time.Duration;
+import java.util.Optional;
+
 /// A server of etcd's API. Calls wait for their answer, repeat what may pass, and throw
 /// [MigrationFailure] otherwise.
 public interface Endpoint {

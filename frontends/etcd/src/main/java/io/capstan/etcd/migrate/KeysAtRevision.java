@@ -1,5 +1,10 @@
 package io.capstan.etcd.migrate;
 
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
 /// Reads all keys of a server at one revision, in pages that grow while they are small.
 final class KeysAtRevision {
     private static final int MAX_PAGE_KEYS = 16_384;

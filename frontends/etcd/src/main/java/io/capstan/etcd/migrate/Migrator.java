@@ -1,6 +1,15 @@
 package io.capstan.etcd.migrate;
 
+import io.capstan.core.Bytes;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Watch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /// Copies all keys of an etcd at one revision, follows its changes until it is idle, and compares
 /// both sides. Keys keep their revisions, versions and leases, so clients continue where they were.

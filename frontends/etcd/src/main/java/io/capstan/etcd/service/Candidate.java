@@ -1,10 +1,18 @@
 package io.capstan.etcd.service;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Kv.Compare;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
 import io.capstan.etcd.message.Kv.TxnResponse;
+import io.capstan.etcd.watch.Watcher;
+import io.capstan.etcd.watch.Watchers;
+import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /// One call that waits for a lock or for leadership. It puts the key `NAME/LEASE`, and has won when
 /// no key under `NAME/` is older. etcd's client libraries follow the same rule, so they can compete

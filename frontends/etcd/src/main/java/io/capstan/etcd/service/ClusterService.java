@@ -1,7 +1,35 @@
 package io.capstan.etcd.service;
 
+import io.capstan.client.ClientRequest;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Migration;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.message.StatusException;
+import io.capstan.serving.cluster.ClusterNode;
+import io.capstan.serving.cluster.GatewayKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The services `Cluster` and `Maintenance`. The members are the nodes that serve this API or hold
 /// a replica of the keyspace.

@@ -1,7 +1,25 @@
 package io.capstan.etcd.service;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
+import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.Concurrency;
 import io.capstan.etcd.message.Concurrency.LeaderKey;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.watch.EncodedEvent;
+import io.capstan.etcd.watch.Watcher;
+import io.capstan.etcd.watch.Watchers;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The services `Lock` and `Election`; see [Candidate].
 record ConcurrencyService(Keyspace keyspace, Watchers watchers, Access access, LeaseService leases) {

@@ -1,12 +1,28 @@
 package io.capstan.etcd.service;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
+import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Selection;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Kv.DeleteRangeRequest;
 import io.capstan.etcd.message.Kv.PutRequest;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RangeResponse;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
+import io.capstan.etcd.message.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /// The service `KV`. It checks a request and its user's permissions, and passes it on as it came.
 record KvService(Keyspace keyspace, Access access, LeaseService leases) {

@@ -1,6 +1,21 @@
 package io.capstan.etcd.service;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
+import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.call.Method;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Status;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The service `Lease`. To use, renew or revoke a lease, a user must be allowed to write all keys
 /// that are attached to it.

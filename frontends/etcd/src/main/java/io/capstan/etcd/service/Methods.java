@@ -1,9 +1,29 @@
 package io.capstan.etcd.service;
 
+import io.capstan.core.access.Privilege;
+import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.auth.AuthService;
+import io.capstan.etcd.auth.Tokens;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.call.Method;
 import io.capstan.etcd.call.Method.Handler;
 import io.capstan.etcd.call.Method.Shape;
+import io.capstan.etcd.message.Auth;
 import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.Concurrency;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Migration;
+import io.capstan.etcd.message.Watch;
+import io.capstan.etcd.watch.WatchStream;
+import io.capstan.etcd.watch.Watchers;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// All methods of the API, by their paths in gRPC and in JSON.
 public final class Methods {

@@ -1,7 +1,11 @@
 package io.capstan.etcd.service;
 
+import io.capstan.etcd.call.Keyspace;
 import io.capstan.serving.http.Header;
+import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.json.Json;
+import java.util.List;
+import java.util.function.Consumer;
 
 /// The pages beside the API, which need no login: `/version`, `/health`, `/livez` and `/readyz`.
 public record Pages(Keyspace keyspace) {

@@ -1,10 +1,14 @@
 package io.capstan.etcd.service;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv.DeleteRangeRequest;
 import io.capstan.etcd.message.Kv.PutRequest;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
+import java.util.List;
+import java.util.Set;
 
 /// What is wrong with a request, whatever the keyspace holds. Each check throws etcd's error.
 final class RequestChecks {

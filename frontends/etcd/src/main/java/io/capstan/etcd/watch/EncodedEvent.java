@@ -1,5 +1,12 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Watch;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /// A change of one key. It is encoded once, however many watchers get it.
 public final class EncodedEvent {
     private final KeyValue kv;

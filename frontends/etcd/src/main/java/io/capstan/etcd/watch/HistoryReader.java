@@ -1,5 +1,11 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Place;
+import io.capstan.etcd.message.Watch;
+import java.util.ArrayList;
+import java.util.List;
+
 /// Turns pages of changes into whole revisions. A revision that a page cuts waits for the next one.
 final class HistoryReader {
     private Place next;

@@ -1,5 +1,7 @@
 package io.capstan.etcd.watch;
 
+import java.util.List;
+
 /// The changes of one revision, or all of them that one watcher has asked for.
 record Revision(long number, List<EncodedEvent> events) {
     long bytes() {

@@ -1,8 +1,18 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.call.Method;
+import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Watch.CreateRequest;
 import io.capstan.etcd.message.Watch.WatchRequest;
 import io.capstan.etcd.message.Watch.WatchResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `Watch`, with any number of watches.
 ///

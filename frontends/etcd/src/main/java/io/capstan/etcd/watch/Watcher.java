@@ -1,5 +1,8 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.etcd.message.Keys;
+import java.util.List;
+
 /// Gets the changes of some keys from a revision on: in order, each once, and whole revisions at a
 /// time. [Watchers] keeps its fields.
 public abstract class Watcher {

@@ -1,5 +1,16 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Keys;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 /// Finds the watchers of a key. Each is filed under the longest prefix that all its keys share, so
 /// a search takes one look-up for each length of such a prefix, however many watchers there are.
 final class WatcherIndex {

@@ -1,6 +1,20 @@
 package io.capstan.etcd.watch;
 
+import io.capstan.core.Bytes;
+import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.watch.Watcher.Phase;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// All watchers of this node. While there are any, it follows the history with one waiting query,
 /// and passes each revision to those that are in step.
