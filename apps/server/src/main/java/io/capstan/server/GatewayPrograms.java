@@ -9,6 +9,7 @@ public final class GatewayPrograms {
 
     public static ShardPrograms all() {
         ShardPrograms programs = ShardPrograms.BUILT_IN;
+        programs = KeyspaceProgram.register(programs);
         return programs;
     }
 }

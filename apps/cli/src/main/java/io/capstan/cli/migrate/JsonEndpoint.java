@@ -1,4 +1,6 @@
 package io.capstan.cli.migrate;
+import io.capstan.etcd.migrate.Endpoint;
+import io.capstan.serving.json.library.JsonText;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;

@@ -1,4 +1,5 @@
 package io.capstan.etcd.call;
+import io.capstan.serving.json.library.JsonText;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;

@@ -1,6 +1,7 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;

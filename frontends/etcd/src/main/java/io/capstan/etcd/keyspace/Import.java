@@ -1,5 +1,9 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.program.ProgramRows;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Migration;
 
 /// One step of a migration. The first one claims a keyspace that no client has written, and removes

@@ -1,8 +1,17 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.ProgramRows;
+import io.capstan.core.program.ShardProgram;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.etcd.keyspace.Answer.Kind;
+import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.ProtobufWriter;
+import io.capstan.etcd.message.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /// The program that holds etcd's keyspace in one partition. Its arguments are a [Step] and a

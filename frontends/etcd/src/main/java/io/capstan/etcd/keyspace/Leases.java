@@ -1,7 +1,14 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.Deadline;
+import io.capstan.core.program.ProgramRows;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Protobuf;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// The leases of the keyspace. A renewal is an entry of the log that moves the lease's [Deadline].

@@ -1,6 +1,8 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
@@ -17,7 +19,9 @@ import io.capstan.etcd.message.Kv.ResponseOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
 import io.capstan.etcd.message.Kv.TxnResponse;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Range, Put, DeleteRange and Txn. Every error is found before the first write.

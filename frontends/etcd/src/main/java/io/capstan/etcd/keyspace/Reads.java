@@ -1,9 +1,13 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;

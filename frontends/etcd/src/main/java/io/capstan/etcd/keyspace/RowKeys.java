@@ -1,6 +1,7 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.Deadline;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.etcd.message.Keys;

@@ -1,9 +1,14 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.Row;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Protobuf;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace's counters and its unfinished work: one row, which a run reads at its start and

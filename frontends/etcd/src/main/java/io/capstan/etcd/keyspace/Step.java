@@ -1,6 +1,7 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;

@@ -1,14 +1,22 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.Deadline;
+import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.keyspace.Answer.Kind;
 import io.capstan.etcd.keyspace.State.OpenDeletion;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.Cluster.AlarmAction;
 import io.capstan.etcd.message.Cluster.AlarmType;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Migration;
+import io.capstan.etcd.message.Protobuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 
 /// One command of the keyspace.
 ///

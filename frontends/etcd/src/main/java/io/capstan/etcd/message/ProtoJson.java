@@ -5,6 +5,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.message.Schema.Slot;
 import io.capstan.serving.json.Json;
 import java.util.Base64;
+import java.util.List;
 
 /// Reads and writes the records of [Schema] in proto3's mapping to JSON: bytes in base64, numbers of
 /// 64 bits as strings, enums by name, and no fields that are zero. Unknown members are skipped.

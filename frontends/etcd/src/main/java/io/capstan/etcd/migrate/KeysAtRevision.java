@@ -2,6 +2,8 @@ package io.capstan.etcd.migrate;
 
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
+import java.util.Collections;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 

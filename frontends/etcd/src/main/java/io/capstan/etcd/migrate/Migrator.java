@@ -3,12 +3,20 @@ package io.capstan.etcd.migrate;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Migration;
 import io.capstan.etcd.message.Watch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Copies all keys of an etcd at one revision, follows its changes until it is idle, and compares

@@ -3,15 +3,26 @@ package io.capstan.etcd.service;
 import io.capstan.core.Bytes;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Kv.Compare;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
 import io.capstan.etcd.message.Kv.TxnResponse;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Status;
+import io.capstan.etcd.watch.EncodedEvent;
 import io.capstan.etcd.watch.Watcher;
 import io.capstan.etcd.watch.Watchers;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 
 /// One call that waits for a lock or for leadership. It puts the key `NAME/LEASE`, and has won when

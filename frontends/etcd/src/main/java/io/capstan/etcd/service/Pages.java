@@ -1,6 +1,10 @@
 package io.capstan.etcd.service;
+import io.capstan.serving.json.library.JsonText;
 
+import io.capstan.core.Bytes;
 import io.capstan.etcd.call.Keyspace;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Step;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.json.Json;

@@ -1,14 +1,19 @@
 package io.capstan.etcd.service;
 
 import io.capstan.core.Bytes;
+import io.capstan.etcd.keyspace.KeyspaceProgram;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Kv.DeleteRangeRequest;
 import io.capstan.etcd.message.Kv.PutRequest;
 import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// What is wrong with a request, whatever the keyspace holds. Each check throws etcd's error.
 final class RequestChecks {
