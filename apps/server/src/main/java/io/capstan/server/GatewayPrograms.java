@@ -1,6 +1,7 @@
 package io.capstan.server;
 
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.etcd.keyspace.KeyspaceProgram;
 
 /// The shard programs of all gateways. Every node has them, whichever ports it opens, because any
 /// replica must be able to apply their entries.

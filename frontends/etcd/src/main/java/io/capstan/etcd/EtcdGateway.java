@@ -59,7 +59,10 @@ public final class EtcdGateway implements Gateway.OverHttp {
     @Override
     public void start() {
         keyspace.start();
-        keyspace.onReplacement(() -> endLasting(_ -> true, new Status(Status.UNAVAILABLE, "capstan: the keyspace was dropped")));
+        keyspace.onReplacement(() ->
+                endLasting(
+                        _ -> true,
+                        new Status(Status.UNAVAILABLE, "capstan: the keyspace was dropped")));
     }
 
     @Override
@@ -70,8 +73,11 @@ public final class EtcdGateway implements Gateway.OverHttp {
     @Override
     public void handle(HttpExchange exchange) {
         boolean isGrpc = GrpcCall.isGrpc(exchange);
-        Method<?> method = isGrpc ? methods.ofGrpc(exchange.path()) : methods.ofJson(exchange.path());
-        if (method == null && isGrpc) new GrpcCall(exchange, 0).close(GrpcStatus.UNIMPLEMENTED, "unknown method " + exchange.path());
+        Method<?> method =
+                isGrpc ? methods.ofGrpc(exchange.path()) : methods.ofJson(exchange.path());
+        if (method == null && isGrpc)
+            new GrpcCall(exchange, 0)
+                    .close(GrpcStatus.UNIMPLEMENTED, "unknown method " + exchange.path());
         else if (method == null) new Pages(keyspace).serve(exchange);
         else if (!exchange.method().equals("POST")) Pages.refuseMethod(exchange);
         else new Opening<>(Call.of(exchange, method, keyspace), method).begin();
@@ -85,8 +91,10 @@ public final class EtcdGateway implements Gateway.OverHttp {
     }
 
     private void checkLeader() {
-        checksWithoutLeader = keyspace.leader().isPresent() || !isChecking ? 0 : checksWithoutLeader + 1;
-        if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER) endLasting(Call::requiresLeader, EtcdError.NO_LEADER.status());
+        checksWithoutLeader =
+                keyspace.leader().isPresent() || !isChecking ? 0 : checksWithoutLeader + 1;
+        if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER)
+            endLasting(Call::requiresLeader, EtcdError.NO_LEADER.status());
         isChecking = !lasting.isEmpty();
         if (isChecking) node.loop().schedule(CHECK_INTERVAL, this::checkLeader);
     }
@@ -111,7 +119,9 @@ public final class EtcdGateway implements Gateway.OverHttp {
         void begin() {
             if (WITHOUT_LOGIN.contains(method.name())) open();
             else tokens.identify(call, this::awaitKeyspace);
-            call.read(message -> pass(to -> to.request(decode(message), message)), () -> pass(Method.Receiver::end));
+            call.read(
+                    message -> pass(to -> to.request(decode(message), message)),
+                    () -> pass(Method.Receiver::end));
         }
 
         private void awaitKeyspace() {
@@ -128,16 +138,24 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         /// A node that has just started may only not have heard of the leader yet.
         private void awaitLeader() {
-            Runnable cancel = node.loop().schedule(CHECK_INTERVAL, () -> call.close(EtcdError.NO_LEADER.status()));
-            keyspace.run(call, Step.SUMMARY, Bytes.EMPTY, call.then(_ -> {
-                cancel.run();
-                open();
-            }));
+            Runnable cancel =
+                    node.loop()
+                            .schedule(
+                                    CHECK_INTERVAL, () -> call.close(EtcdError.NO_LEADER.status()));
+            keyspace.run(
+                    call,
+                    Step.SUMMARY,
+                    Bytes.EMPTY,
+                    call.then(_ -> {
+                        cancel.run();
+                        open();
+                    }));
         }
 
         private void open() {
             call.attempt(() -> {
-                if (method.shape() != Method.Shape.UNARY || WAITING.contains(method.name())) keep(call);
+                if (method.shape() != Method.Shape.UNARY || WAITING.contains(method.name()))
+                    keep(call);
                 receiver = method.open().apply(call);
             });
             early.forEach(Runnable::run);
@@ -160,7 +178,10 @@ public final class EtcdGateway implements Gateway.OverHttp {
             try {
                 return Protobuf.decode(method.request(), message);
             } catch (MalformedDataException e) {
-                throw new StatusException(new Status(Status.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
+                throw new StatusException(
+                        new Status(
+                                Status.INTERNAL,
+                                "grpc: error unmarshalling request: " + e.getMessage()));
             }
         }
     }

@@ -1,4 +1,5 @@
 package io.capstan.cli.migrate;
+
 import io.capstan.etcd.migrate.Endpoint;
 import io.capstan.serving.json.library.JsonText;
 
@@ -47,18 +48,27 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
     private @Nullable OpenWatch watch;
 
     JsonEndpoint(HttpClient.Builder http, List<URI> addresses, Optional<Auth.Credentials> login) {
-        this.http = http.version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(5)).build();
+        this.http =
+                http.version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(Duration.ofSeconds(5))
+                        .build();
         this.addresses = addresses;
         this.login = login;
     }
 
     @Override
     public <R extends Record> R call(String path, Record request, Class<R> response) {
-        return read(response, parse(post(path, request, body -> {
-            try (body) {
-                return body.readAllBytes();
-            }
-        })));
+        return read(
+                response,
+                parse(
+                        post(
+                                path,
+                                request,
+                                body -> {
+                                    try (body) {
+                                        return body.readAllBytes();
+                                    }
+                                })));
     }
 
     private interface BodyReader<T> {
@@ -71,14 +81,21 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
             try {
                 if (attempt > 0) Thread.sleep(PAUSE);
                 if (token.isEmpty() && login.isPresent() && !(request instanceof Auth.Credentials))
-                    token = call("auth/authenticate", login.get(), Auth.AuthenticateResponse.class).token();
-                HttpResponse<InputStream> answer = http.send(request(path, request), HttpResponse.BodyHandlers.ofInputStream());
+                    token =
+                            call("auth/authenticate", login.get(), Auth.AuthenticateResponse.class)
+                                    .token();
+                HttpResponse<InputStream> answer =
+                        http.send(
+                                request(path, request), HttpResponse.BodyHandlers.ofInputStream());
                 if (answer.statusCode() == 200) return reader.read(answer.body());
                 problem = problemOf(answer);
                 if (answer.statusCode() == UNAUTHENTICATED) token = "";
                 else if (!PASSING.contains(answer.statusCode())) break;
             } catch (IOException e) {
-                problem = "no answer (" + Objects.requireNonNullElse(e.getMessage(), "cannot connect") + ")";
+                problem =
+                        "no answer ("
+                                + Objects.requireNonNullElse(e.getMessage(), "cannot connect")
+                                + ")";
             } catch (InterruptedException e) {
                 throw interrupted();
             }
@@ -88,18 +105,25 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
     }
 
     private HttpRequest request(String path, Record message) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(addresses.get(current).resolve("/v3/" + path)).timeout(TIMEOUT)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(JsonText.print(ProtoJson.write(message)).toArray()));
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(addresses.get(current).resolve("/v3/" + path))
+                        .timeout(TIMEOUT)
+                        .POST(
+                                HttpRequest.BodyPublishers.ofByteArray(
+                                        JsonText.print(ProtoJson.write(message)).toArray()));
         return (token.isEmpty() ? request : request.header("Authorization", token)).build();
     }
 
     private static String problemOf(HttpResponse<InputStream> answer) throws IOException {
         try (InputStream body = answer.body()) {
             Json error = JsonText.parse(Bytes.wrap(body.readNBytes(1 << 16)));
-            if (error instanceof Json.Obj object && object.get("message") instanceof Json.Str(String message)) return message;
+            if (error instanceof Json.Obj object
+                    && object.get("message") instanceof Json.Str(String message)) return message;
             return "status " + answer.statusCode();
         } catch (MalformedJson e) {
-            return "status " + answer.statusCode() + "; is this the port for etcd's clients, with its JSON paths?";
+            return "status "
+                    + answer.statusCode()
+                    + "; is this the port for etcd's clients, with its JSON paths?";
         }
     }
 
@@ -108,9 +132,19 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
         try {
             while (true) {
                 if (watch == null)
-                    watch = post("watch", new Watch.WatchRequest(Watch.CreateRequest.of(Keys.ALL, firstRevision), null, null), OpenWatch::new);
+                    watch =
+                            post(
+                                    "watch",
+                                    new Watch.WatchRequest(
+                                            Watch.CreateRequest.of(Keys.ALL, firstRevision),
+                                            null,
+                                            null),
+                                    OpenWatch::new);
                 String line = watch.lines.poll(wait.toMillis(), TimeUnit.MILLISECONDS);
-                if (line != null && !line.isEmpty() && parse(Bytes.utf8(line).toArray()) instanceof Json.Obj object && object.get("result") instanceof Json result)
+                if (line != null
+                        && !line.isEmpty()
+                        && parse(Bytes.utf8(line).toArray()) instanceof Json.Obj object
+                        && object.get("result") instanceof Json result)
                     return Optional.of(read(Watch.WatchResponse.class, result));
                 closeWatch(); // a silent one may be cut off
                 if (line == null) return Optional.empty();
@@ -138,7 +172,11 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
     }
 
     private MigrationFailure unreadable(RuntimeException cause) {
-        return new MigrationFailure("the answer of " + addresses.get(current) + " cannot be read: " + cause.getMessage());
+        return new MigrationFailure(
+                "the answer of "
+                        + addresses.get(current)
+                        + " cannot be read: "
+                        + cause.getMessage());
     }
 
     private static MigrationFailure interrupted() {
@@ -163,19 +201,22 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
         final Thread reader;
 
         OpenWatch(InputStream body) {
-            reader = Thread.startVirtualThread(() -> {
-                try {
-                    readLines(body);
-                    lines.put("");
-                } catch (InterruptedException closed) {
-                    Thread.currentThread().interrupt();
-                }
-            });
+            reader =
+                    Thread.startVirtualThread(() -> {
+                        try {
+                            readLines(body);
+                            lines.put("");
+                        } catch (InterruptedException closed) {
+                            Thread.currentThread().interrupt();
+                        }
+                    });
         }
 
         private void readLines(InputStream body) throws InterruptedException {
-            try (BufferedReader in = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
-                for (String line = in.readLine(); line != null; line = in.readLine()) lines.put(line);
+            try (BufferedReader in =
+                    new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+                for (String line = in.readLine(); line != null; line = in.readLine())
+                    lines.put(line);
             } catch (IOException broken) {
                 // The caller opens another watch.
             }

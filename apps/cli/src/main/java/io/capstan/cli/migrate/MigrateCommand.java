@@ -8,12 +8,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `capstan migrate`: one subcommand for each database that can be moved here.
-@Command(name = "migrate", description = "Moves the data of a running database here.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "SOURCE")
+@Command(
+        name = "migrate",
+        description = "Moves the data of a running database here.",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "SOURCE")
 public final class MigrateCommand implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     public static CommandLine with(Terminal terminal) {
-        return new CommandLine(new MigrateCommand()).addSubcommand(new MigrateEtcdCommand(terminal));
+        return new CommandLine(new MigrateCommand())
+                .addSubcommand(new MigrateEtcdCommand(terminal));
     }
 
     @Override

@@ -38,10 +38,18 @@ final class MigrateEtcdCommand implements Callable<Integer> {
     @Mixin private SourceOptions source = new SourceOptions();
     @Mixin private LoginOptions login = new LoginOptions();
 
-    @Option(names = "--to", required = true, split = ",", paramLabel = "URL", description = "Where Capstan's nodes serve etcd's clients.")
+    @Option(
+            names = "--to",
+            required = true,
+            split = ",",
+            paramLabel = "URL",
+            description = "Where Capstan's nodes serve etcd's clients.")
     private List<String> targets = List.of();
 
-    @Option(names = "--idle", paramLabel = "SECONDS", description = "End after so long without a change (default: 5).")
+    @Option(
+            names = "--idle",
+            paramLabel = "SECONDS",
+            description = "End after so long without a change (default: 5).")
     private int idleSeconds = 5;
 
     MigrateEtcdCommand(Terminal terminal) {
@@ -50,9 +58,12 @@ final class MigrateEtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (idleSeconds < 1) throw new ParameterException(spec.commandLine(), "--idle must be at least 1");
-        try (JsonEndpoint from = source.open(); JsonEndpoint to = target()) {
-            new Migrator(from, to, new SecureRandom().nextLong() | 1, this::say).run(Duration.ofSeconds(idleSeconds));
+        if (idleSeconds < 1)
+            throw new ParameterException(spec.commandLine(), "--idle must be at least 1");
+        try (JsonEndpoint from = source.open();
+                JsonEndpoint to = target()) {
+            new Migrator(from, to, new SecureRandom().nextLong() | 1, this::say)
+                    .run(Duration.ofSeconds(idleSeconds));
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
@@ -64,8 +75,12 @@ final class MigrateEtcdCommand implements Callable<Integer> {
 
     private JsonEndpoint target() {
         Optional<Credentials> user = login.credentials();
-        return new JsonEndpoint(user.map(each -> each.tls().httpClient()).orElseGet(HttpClient::newBuilder), SourceOptions.urls(targets, user.isPresent()),
-                user.flatMap(each -> each.password().map(password -> new Auth.Credentials(each.user(), password))));
+        return new JsonEndpoint(
+                user.map(each -> each.tls().httpClient()).orElseGet(HttpClient::newBuilder),
+                SourceOptions.urls(targets, user.isPresent()),
+                user.flatMap(each ->
+                        each.password()
+                                .map(password -> new Auth.Credentials(each.user(), password))));
     }
 
     private void say(String line) {

@@ -37,7 +37,8 @@ public final class Access {
 
     /// A denial goes to the audit log.
     public boolean allows(Call call, Privilege privilege, Keys keys) {
-        return covers(call, privilege, keys) || has(call, RolePermissions.grant(privilege, Bytes.EMPTY));
+        return covers(call, privilege, keys)
+                || has(call, RolePermissions.grant(privilege, Bytes.EMPTY));
     }
 
     public void require(Call call, Privilege privilege, Keys keys) {
@@ -46,7 +47,9 @@ public final class Access {
 
     /// For what names no key, such as a new lease.
     public void requireSome(Call call, Privilege privilege) {
-        if (users.isSecure() && permissions(call).stream().noneMatch(each -> gives(each, privilege))) require(call, privilege, Keys.ALL);
+        if (users.isSecure()
+                && permissions(call).stream().noneMatch(each -> gives(each, privilege)))
+            require(call, privilege, Keys.ALL);
     }
 
     public void requireAdministrator(Call call) {
@@ -68,7 +71,8 @@ public final class Access {
         for (Permission permission : permissions(call)) {
             if (!gives(permission, privilege) || !permission.keys().contains(uncovered)) continue;
             uncovered = permission.keys().until();
-            if (uncovered.isEmpty() || (!until.isEmpty() && uncovered.compareTo(until) >= 0)) return true;
+            if (uncovered.isEmpty() || (!until.isEmpty() && uncovered.compareTo(until) >= 0))
+                return true;
         }
         return false;
     }
@@ -82,7 +86,12 @@ public final class Access {
         if (roles != users.roles()) byUser.clear();
         roles = users.roles();
         if (roles.user(call.user().name()).isEmpty()) return List.of();
-        return byUser.computeIfAbsent(call.user().name(), name -> roles.withEffective(name).stream()
-                .flatMap(role -> RolePermissions.of(roles, role).stream()).sorted(Comparator.comparing(Permission::key)).toList());
+        return byUser.computeIfAbsent(
+                call.user().name(),
+                name ->
+                        roles.withEffective(name).stream()
+                                .flatMap(role -> RolePermissions.of(roles, role).stream())
+                                .sorted(Comparator.comparing(Permission::key))
+                                .toList());
     }
 }

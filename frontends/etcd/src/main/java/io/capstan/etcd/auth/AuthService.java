@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The service `Auth`, on Capstan's users and roles. It is on in a secure cluster, and off in others.
+/// The service `Auth`, on Capstan's users and roles. It is on in a secure cluster, and off in
+/// others.
 ///
 /// etcd allows a user and a role of one name, and Capstan does not. So a role that is added here
 /// gets the suffix `@etcd` in Capstan. Its role `root` may do everything.
@@ -54,7 +55,11 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
 
     public void authenticate(Call call, Auth.Credentials request, Bytes encoded) {
         if (!users().isSecure()) throw EtcdError.AUTH_NOT_ENABLED.exception();
-        tokens.issue(call, request.name(), request.password(), token -> reply(call, new Auth.AuthenticateResponse(null, token)));
+        tokens.issue(
+                call,
+                request.name(),
+                request.password(),
+                token -> reply(call, new Auth.AuthenticateResponse(null, token)));
     }
 
     /// `root` always exists. Adding it sets its first password.
@@ -64,9 +69,22 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
         if (name.isEmpty()) throw EtcdError.USER_EMPTY.exception();
         boolean isNewRoot = name.equals(ROOT) && user(ROOT).password().isEmpty();
         if (!isNewRoot && roles().find(name).isPresent()) throw EtcdError.USER_EXISTS.exception();
-        RoleChange create = isNewRoot ? new RoleChange.SetPassword(name, Optional.empty()) : new RoleChange.Create(name, true);
-        if (request.options() != null && request.options().noPassword()) change(call, List.of(create));
-        else users().verifierOf(request.password(), verifier -> change(call, List.of(create, new RoleChange.SetPassword(name, Optional.of(verifier)))));
+        RoleChange create =
+                isNewRoot
+                        ? new RoleChange.SetPassword(name, Optional.empty())
+                        : new RoleChange.Create(name, true);
+        if (request.options() != null && request.options().noPassword())
+            change(call, List.of(create));
+        else
+            users().verifierOf(
+                            request.password(),
+                            verifier ->
+                                    change(
+                                            call,
+                                            List.of(
+                                                    create,
+                                                    new RoleChange.SetPassword(
+                                                            name, Optional.of(verifier)))));
     }
 
     public void getUser(Call call, Auth.NameRequest request, Bytes encoded) {
@@ -76,7 +94,10 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
 
     private static List<String> rolesOf(Role user) {
         Stream<String> builtIn = user.name().equals(ROOT) ? Stream.of(ROOT) : Stream.empty();
-        return Stream.concat(builtIn, user.memberOf().stream().map(AuthService::shown)).distinct().sorted().toList();
+        return Stream.concat(builtIn, user.memberOf().stream().map(AuthService::shown))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     public void listUsers(Call call, Header.Empty request, Bytes encoded) {
@@ -90,7 +111,12 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     private List<String> names(Call call, boolean ofUsers) {
         if (!users().isSecure()) return List.of();
         requireRoot(call);
-        return roles().all().stream().filter(role -> role.canLogIn() == ofUsers).map(role -> ofUsers ? role.name() : shown(role.name())).distinct().sorted().toList();
+        return roles().all().stream()
+                .filter(role -> role.canLogIn() == ofUsers)
+                .map(role -> ofUsers ? role.name() : shown(role.name()))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     public void deleteUser(Call call, Auth.NameRequest request, Bytes encoded) {
@@ -102,23 +128,39 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     public void changePassword(Call call, Auth.Credentials request, Bytes encoded) {
         if (!users().isSecure() || !request.name().equals(call.user().name())) requireRoot(call);
         String name = user(request.name()).name();
-        users().verifierOf(request.password(), verifier -> change(call, List.of(new RoleChange.SetPassword(name, Optional.of(verifier)))));
+        users().verifierOf(
+                        request.password(),
+                        verifier ->
+                                change(
+                                        call,
+                                        List.of(
+                                                new RoleChange.SetPassword(
+                                                        name, Optional.of(verifier)))));
     }
 
     public void grantRole(Call call, Auth.GrantRoleRequest request, Bytes encoded) {
         requireRoot(call);
         String user = user(request.user()).name();
         boolean isNewRoot = request.role().equals(ROOT) && findRole(ROOT).isEmpty();
-        List<RoleChange> changes = new ArrayList<>(isNewRoot && !user.equals(ROOT) ? creation(ROOT) : List.of());
-        if (!isNewRoot || !user.equals(ROOT)) changes.add(new RoleChange.AddMembership(user, isNewRoot ? ROOT + SUFFIX : role(request.role()).name()));
+        List<RoleChange> changes =
+                new ArrayList<>(isNewRoot && !user.equals(ROOT) ? creation(ROOT) : List.of());
+        if (!isNewRoot || !user.equals(ROOT))
+            changes.add(
+                    new RoleChange.AddMembership(
+                            user, isNewRoot ? ROOT + SUFFIX : role(request.role()).name()));
         change(call, changes);
     }
 
     public void revokeRole(Call call, Auth.RevokeRoleRequest request, Bytes encoded) {
         requireRoot(call);
-        if (request.name().equals(ROOT) && request.role().equals(ROOT)) throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
+        if (request.name().equals(ROOT) && request.role().equals(ROOT))
+            throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
         Role user = user(request.name());
-        String role = user.memberOf().stream().filter(each -> shown(each).equals(request.role())).findFirst().orElseThrow(EtcdError.ROLE_NOT_GRANTED::exception);
+        String role =
+                user.memberOf().stream()
+                        .filter(each -> shown(each).equals(request.role()))
+                        .findFirst()
+                        .orElseThrow(EtcdError.ROLE_NOT_GRANTED::exception);
         change(call, List.of(new RoleChange.RemoveMembership(user.name(), role)));
     }
 
@@ -131,11 +173,16 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
 
     private static List<RoleChange> creation(String role) {
         RoleChange create = new RoleChange.Create(role + SUFFIX, false);
-        return role.equals(ROOT) ? List.of(create, new RoleChange.AddGrant(role + SUFFIX, Grant.EVERYTHING)) : List.of(create);
+        return role.equals(ROOT)
+                ? List.of(create, new RoleChange.AddGrant(role + SUFFIX, Grant.EVERYTHING))
+                : List.of(create);
     }
 
     public void getRole(Call call, Auth.RoleRequest request, Bytes encoded) {
-        boolean isOwn = roles().user(call.user().name()).filter(user -> rolesOf(user).contains(request.role())).isPresent();
+        boolean isOwn =
+                roles().user(call.user().name())
+                        .filter(user -> rolesOf(user).contains(request.role()))
+                        .isPresent();
         if (!isOwn) requireRoot(call);
         Role role = request.role().equals(ROOT) ? user(ROOT) : role(request.role());
         reply(call, new Auth.RoleResponse(null, RolePermissions.of(roles(), role)));
@@ -150,10 +197,12 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     public void grantPermission(Call call, Auth.GrantPermissionRequest request, Bytes encoded) {
         requireRoot(call);
         Permission permission = request.perm();
-        if (permission == null || permission.type() == Auth.PermissionType.UNRECOGNIZED) throw EtcdError.PERMISSION_NOT_GIVEN.exception();
+        if (permission == null || permission.type() == Auth.PermissionType.UNRECOGNIZED)
+            throw EtcdError.PERMISSION_NOT_GIVEN.exception();
         Role role = role(request.name());
         Keys keys = normal(permission.keys());
-        if (keys.key().isEmpty() || keys.isEmpty()) throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
+        if (keys.key().isEmpty() || keys.isEmpty())
+            throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
         change(call, RolePermissions.set(role, keys, permission.type()));
     }
 
@@ -161,9 +210,12 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
         requireRoot(call);
         Role role = role(request.role());
         Keys keys = normal(new Keys(request.key(), request.rangeEnd()));
-        if (RolePermissions.of(roles(), role).stream().noneMatch(each -> each.keys().equals(keys))) throw EtcdError.PERMISSION_NOT_GRANTED.exception();
+        if (RolePermissions.of(roles(), role).stream().noneMatch(each -> each.keys().equals(keys)))
+            throw EtcdError.PERMISSION_NOT_GRANTED.exception();
         List<RoleChange> changes = RolePermissions.set(role, keys, null);
-        if (changes.isEmpty()) throw refusal("this permission comes from a grant on several tables; use `capstan revoke`");
+        if (changes.isEmpty())
+            throw refusal(
+                    "this permission comes from a grant on several tables; use `capstan revoke`");
         change(call, changes);
     }
 
@@ -180,7 +232,9 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     }
 
     private Optional<Role> findRole(String name) {
-        return roles().find(name + SUFFIX).or(() -> roles().find(name)).filter(role -> !role.canLogIn());
+        return roles().find(name + SUFFIX)
+                .or(() -> roles().find(name))
+                .filter(role -> !role.canLogIn());
     }
 
     private static String shown(String role) {
@@ -188,7 +242,8 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     }
 
     private void requireRoot(Call call) {
-        if (!users().isSecure()) throw refusal("an insecure cluster has no users; start its nodes with --certs");
+        if (!users().isSecure())
+            throw refusal("an insecure cluster has no users; start its nodes with --certs");
         access.require(call, Grant.EVERYTHING);
     }
 
@@ -201,10 +256,14 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
             reply(call, new Header.Empty());
             return;
         }
-        users().changeRoles(call.user(), call.exchange().client(), changes, outcome -> {
-            if (outcome instanceof Outcome.Done) reply(call, new Header.Empty());
-            else call.close(Keyspace.statusOf(outcome));
-        });
+        users().changeRoles(
+                        call.user(),
+                        call.exchange().client(),
+                        changes,
+                        outcome -> {
+                            if (outcome instanceof Outcome.Done) reply(call, new Header.Empty());
+                            else call.close(Keyspace.statusOf(outcome));
+                        });
     }
 
     private void reply(Call call, Record response) {

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The tokens that `Authenticate` returns. Each is valid on all nodes for a day, or until its user's
-/// password changes. The table holds only digests, so reading it gives nobody a token.
+/// The tokens that `Authenticate` returns. Each is valid on all nodes for a day, or until its
+/// user's password changes. The table holds only digests, so reading it gives nobody a token.
 public final class Tokens {
     private static final String TABLE = "etcd-tokens";
     private static final Duration LIFE = Duration.ofDays(1);
@@ -49,7 +49,8 @@ public final class Tokens {
             then.run();
             return;
         }
-        String token = Optional.ofNullable(call.metadata("token")).orElse(call.metadata("authorization"));
+        String token =
+                Optional.ofNullable(call.metadata("token")).orElse(call.metadata("authorization"));
         if (token == null || token.isEmpty()) {
             Optional<User> certified = call.exchange().client().certifiedUser();
             certified.ifPresent(call::identify);
@@ -68,21 +69,32 @@ public final class Tokens {
             call.close(EtcdError.INVALID_TOKEN.status());
             return;
         }
-        node.cluster().get(table.get().id(), Consistency.LINEARIZABLE, digest(token), outcome -> {
-            if (!(outcome instanceof Outcome.Done done && done.result() instanceof Result.Rows found)) {
-                call.close(Keyspace.statusOf(outcome));
-            } else if (found.rows().isEmpty()) {
-                call.close(EtcdError.INVALID_TOKEN.status());
-            } else {
-                Login login = Protobuf.decode(Login.class, found.rows().getFirst().value().compact());
-                remember(token, login);
-                accept(call, login, then);
-            }
-        });
+        node.cluster()
+                .get(
+                        table.get().id(),
+                        Consistency.LINEARIZABLE,
+                        digest(token),
+                        outcome -> {
+                            if (!(outcome instanceof Outcome.Done done
+                                    && done.result() instanceof Result.Rows found)) {
+                                call.close(Keyspace.statusOf(outcome));
+                            } else if (found.rows().isEmpty()) {
+                                call.close(EtcdError.INVALID_TOKEN.status());
+                            } else {
+                                Login login =
+                                        Protobuf.decode(
+                                                Login.class,
+                                                found.rows().getFirst().value().compact());
+                                remember(token, login);
+                                accept(call, login, then);
+                            }
+                        });
     }
 
     private void accept(Call call, Login login, Runnable then) {
-        if (login.format() == FORMAT && login.endMillis() > node.loop().wallMillis() && saltOf(login.user()).equals(Optional.of(login.salt()))) {
+        if (login.format() == FORMAT
+                && login.endMillis() > node.loop().wallMillis()
+                && saltOf(login.user()).equals(Optional.of(login.salt()))) {
             call.identify(new User(login.user()));
             then.run();
         } else {
@@ -97,23 +109,55 @@ public final class Tokens {
     /// Checks the password, and passes a new token to `then`.
     void issue(Call call, String name, String password, Consumer<String> then) {
         Bytes salt = saltOf(name).orElse(Bytes.EMPTY);
-        call.exchange().client().logIn(name, password,
-                user -> store(call, new Login(FORMAT, user.name(), salt, node.loop().wallMillis() + LIFE.toMillis()), then),
-                _ -> call.close(EtcdError.AUTH_FAILED.status()));
+        call.exchange()
+                .client()
+                .logIn(
+                        name,
+                        password,
+                        user ->
+                                store(
+                                        call,
+                                        new Login(
+                                                FORMAT,
+                                                user.name(),
+                                                salt,
+                                                node.loop().wallMillis() + LIFE.toMillis()),
+                                        then),
+                        _ -> call.close(EtcdError.AUTH_FAILED.status()));
     }
 
     private void store(Call call, Login login, Consumer<String> then) {
-        String token = Bytes.ofLong(node.loop().randomLong()).concat(Bytes.ofLong(node.loop().randomLong())).hex();
-        List<Mutation> put = List.of(new Mutation.Put(digest(token), Protobuf.encode(login), Bytes.EMPTY, new Expiry.After(LIFE)));
+        String token =
+                Bytes.ofLong(node.loop().randomLong())
+                        .concat(Bytes.ofLong(node.loop().randomLong()))
+                        .hex();
+        List<Mutation> put =
+                List.of(
+                        new Mutation.Put(
+                                digest(token),
+                                Protobuf.encode(login),
+                                Bytes.EMPTY,
+                                new Expiry.After(LIFE)));
         Consumer<Outcome> failed = outcome -> call.close(Keyspace.statusOf(outcome));
-        node.cluster().ensureTable(TABLE, Collections.singletonMap("shards", "1"), table -> node.cluster().write(table.id(), List.of(), put, outcome -> {
-            if (outcome instanceof Outcome.Done) {
-                remember(token, login);
-                then.accept(token);
-            } else {
-                failed.accept(outcome);
-            }
-        }), failed);
+        node.cluster()
+                .ensureTable(
+                        TABLE,
+                        Collections.singletonMap("shards", "1"),
+                        table ->
+                                node.cluster()
+                                        .write(
+                                                table.id(),
+                                                List.of(),
+                                                put,
+                                                outcome -> {
+                                                    if (outcome instanceof Outcome.Done) {
+                                                        remember(token, login);
+                                                        then.accept(token);
+                                                    } else {
+                                                        failed.accept(outcome);
+                                                    }
+                                                }),
+                        failed);
     }
 
     private void remember(String token, Login login) {
@@ -123,7 +167,8 @@ public final class Tokens {
 
     private static Bytes digest(String token) {
         try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(token).toArray()));
+            return Bytes.wrap(
+                    MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(token).toArray()));
         } catch (java.security.NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -41,7 +41,9 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
     }
 
     public static Call of(HttpExchange exchange, Method<?> method, Keyspace keyspace) {
-        return GrpcCall.isGrpc(exchange) ? new CallOverGrpc(exchange, method, keyspace) : new CallOverJson(exchange, method, keyspace);
+        return GrpcCall.isGrpc(exchange)
+                ? new CallOverGrpc(exchange, method, keyspace)
+                : new CallOverJson(exchange, method, keyspace);
     }
 
     /// Passes the client's messages to `requests`, and then runs `end`.
@@ -159,6 +161,8 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
     private static Ending ending(Status status) {
         if (status.code() == Status.OK.code()) return Ending.DONE;
         if (status.is(EtcdError.TIMEOUT)) return Ending.UNKNOWN;
-        return status.code() == Status.UNAVAILABLE || status.is(EtcdError.TOO_MANY_REQUESTS) ? Ending.REFUSED : Ending.REJECTED;
+        return status.code() == Status.UNAVAILABLE || status.is(EtcdError.TOO_MANY_REQUESTS)
+                ? Ending.REFUSED
+                : Ending.REJECTED;
     }
 }

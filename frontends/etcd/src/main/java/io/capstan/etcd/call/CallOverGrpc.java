@@ -27,17 +27,18 @@ final class CallOverGrpc extends Call {
             grpc.readOne(requests);
             return;
         }
-        grpc.read(new GrpcCall.Listener() {
-            @Override
-            public void message(Bytes message) {
-                requests.accept(message);
-            }
+        grpc.read(
+                new GrpcCall.Listener() {
+                    @Override
+                    public void message(Bytes message) {
+                        requests.accept(message);
+                    }
 
-            @Override
-            public void halfClose() {
-                end.run();
-            }
-        });
+                    @Override
+                    public void halfClose() {
+                        end.run();
+                    }
+                });
     }
 
     @Override

@@ -1,4 +1,5 @@
 package io.capstan.etcd.call;
+
 import io.capstan.serving.json.library.JsonText;
 
 import io.capstan.core.Bytes;
@@ -22,12 +23,15 @@ final class CallOverJson extends Call {
     /// Room for the largest message in base64. More ends the call with `RESOURCE_EXHAUSTED`.
     private static final int MAX_TEXT_BYTES = 3 << 20;
 
-    private static final List<Header> HEAD = List.of(new Header("content-type", "application/json"));
+    private static final List<Header> HEAD =
+            List.of(new Header("content-type", "application/json"));
     private static final Bytes NEW_LINE = Bytes.utf8("\n");
 
     /// The HTTP status for each code of gRPC.
     private static final List<Integer> HTTP_STATUS =
-            List.of(200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401);
+            List.of(
+                    200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500,
+                    401);
 
     private boolean isStarted;
 
@@ -39,23 +43,38 @@ final class CallOverJson extends Call {
     public void read(Consumer<Bytes> requests, Runnable end) {
         exchange.onAbort(this::abandon);
         Consumer<Bytes> texts = text -> attempt(() -> requests.accept(encode(text)));
-        if (method.shape() == Method.Shape.BOTH_STREAMED) exchange.readBody(new Objects(texts, end));
+        if (method.shape() == Method.Shape.BOTH_STREAMED)
+            exchange.readBody(new Objects(texts, end));
         else exchange.readAll(MAX_TEXT_BYTES, texts, this::refuseAsTooLarge);
     }
 
     private Bytes encode(Bytes text) {
         try {
-            Bytes message = text.isEmpty() ? text : Protobuf.encode(ProtoJson.read(method.request(), JsonText.parse(text)));
+            Bytes message =
+                    text.isEmpty()
+                            ? text
+                            : Protobuf.encode(
+                                    ProtoJson.read(method.request(), JsonText.parse(text)));
             if (message.length() <= MAX_MESSAGE_BYTES) return message;
-            throw new StatusException(new Status(Status.RESOURCE_EXHAUSTED,
-                    "grpc: received message larger than max (" + message.length() + " vs. " + MAX_MESSAGE_BYTES + ")"));
+            throw new StatusException(
+                    new Status(
+                            Status.RESOURCE_EXHAUSTED,
+                            "grpc: received message larger than max ("
+                                    + message.length()
+                                    + " vs. "
+                                    + MAX_MESSAGE_BYTES
+                                    + ")"));
         } catch (MalformedJson | MalformedDataException e) {
-            throw new StatusException(new Status(Status.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
+            throw new StatusException(
+                    new Status(Status.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
         }
     }
 
     private void refuseAsTooLarge() {
-        close(new Status(Status.RESOURCE_EXHAUSTED, "grpc: received message larger than max (" + MAX_MESSAGE_BYTES + ")"));
+        close(
+                new Status(
+                        Status.RESOURCE_EXHAUSTED,
+                        "grpc: received message larger than max (" + MAX_MESSAGE_BYTES + ")"));
     }
 
     @Override
@@ -82,11 +101,25 @@ final class CallOverJson extends Call {
         boolean isError = status.code() != Status.OK.code();
         if (method.shape() == Method.Shape.UNARY) {
             if (isError)
-                exchange.respond(http, HEAD, JsonText.print(new Json.Obj().put("error", status.message()).put("message", status.message()).put("code", status.code())));
+                exchange.respond(
+                        http,
+                        HEAD,
+                        JsonText.print(
+                                new Json.Obj()
+                                        .put("error", status.message())
+                                        .put("message", status.message())
+                                        .put("code", status.code())));
             return;
         }
         if (isError)
-            writeLine(http, "error", new Json.Obj().put("grpc_code", status.code()).put("http_code", http).put("message", status.message()).put("http_status", reason(http)));
+            writeLine(
+                    http,
+                    "error",
+                    new Json.Obj()
+                            .put("grpc_code", status.code())
+                            .put("http_code", http)
+                            .put("message", status.message())
+                            .put("http_status", reason(http)));
         if (isStarted) exchange.end(List.of());
         else exchange.respond(http, HEAD, Bytes.EMPTY);
     }

@@ -95,12 +95,19 @@ public final class Keyspace {
         Map<String, String> options = new TreeMap<>();
         options.put("partitioning", "prefix");
         options.put("shards", "1");
-        node.cluster().ensureTable(TABLE, options,
-                _ -> {
-                    findTable();
-                    run(node.cluster(), Step.CONTINUE, Bytes.EMPTY, answer -> created(answer.status()));
-                },
-                outcome -> created(statusOf(outcome)));
+        node.cluster()
+                .ensureTable(
+                        TABLE,
+                        options,
+                        _ -> {
+                            findTable();
+                            run(
+                                    node.cluster(),
+                                    Step.CONTINUE,
+                                    Bytes.EMPTY,
+                                    answer -> created(answer.status()));
+                        },
+                        outcome -> created(statusOf(outcome)));
     }
 
     private void created(Status status) {
@@ -111,7 +118,9 @@ public final class Keyspace {
 
     public Optional<ShardDescriptor> shard() {
         if (table == null) return Optional.empty();
-        return node.view().shards(table).stream().filter(shard -> shard.range().contains(RowKeys.ALL.from())).findFirst();
+        return node.view().shards(table).stream()
+                .filter(shard -> shard.range().contains(RowKeys.ALL.from()))
+                .findFirst();
     }
 
     public Optional<NodeId> leader() {
@@ -129,7 +138,8 @@ public final class Keyspace {
     }
 
     public Header header(long revision) {
-        return new Header(node.view().clusterId().value(), node.view().self().value(), revision, term());
+        return new Header(
+                node.view().clusterId().value(), node.view().self().value(), revision, term());
     }
 
     public long term() {
@@ -141,27 +151,42 @@ public final class Keyspace {
     }
 
     public void run(Call call, Step step, Bytes request, Consumer<Answer> then) {
-        run(node.cluster(call.user()), step, request, answer -> {
-            if (answer.kind() == Answer.Kind.BUSY && !call.isClosed()) run(call, step, request, then);
-            else if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
-        });
+        run(
+                node.cluster(call.user()),
+                step,
+                request,
+                answer -> {
+                    if (answer.kind() == Answer.Kind.BUSY && !call.isClosed())
+                        run(call, step, request, then);
+                    else if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
+                });
     }
 
     /// A query is linearizable. A command may answer that it is busy.
     public void run(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
         ProgramCall call = step.call(request);
-        submit(cluster, LINEARIZABLE, step.writes() ? new Command.Program(Requests.UNNUMBERED, call) : new Query.Program(call), then);
+        submit(
+                cluster,
+                LINEARIZABLE,
+                step.writes()
+                        ? new Command.Program(Requests.UNNUMBERED, call)
+                        : new Query.Program(call),
+                then);
     }
 
     /// Asks the nearest replica, which needs no leader. As in etcd, a node never goes back behind
     /// what it has answered before: if that replica lags, it asks the leader.
     public void readNearby(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
         long atLeast = seenRevision;
-        submit(cluster, EVENTUAL, new Query.Program(step.call(request)), answer -> {
-            boolean lags = answer.revision() < atLeast;
-            if (lags && leader().isPresent()) run(cluster, step, request, then);
-            else then.accept(answer);
-        });
+        submit(
+                cluster,
+                EVENTUAL,
+                new Query.Program(step.call(request)),
+                answer -> {
+                    boolean lags = answer.revision() < atLeast;
+                    if (lags && leader().isPresent()) run(cluster, step, request, then);
+                    else then.accept(answer);
+                });
     }
 
     /// Like [#run]; if there is no change within `wait`, the answer is that it is busy.
@@ -172,38 +197,48 @@ public final class Keyspace {
 
     /// Takes steps of the deletion that `opened` has begun, until its revision is current.
     public void complete(Call call, Answer opened, Runnable then) {
-        run(node.cluster(call.user()), Step.CONTINUE, Bytes.EMPTY, answer -> {
-            if (answer.kind() == Answer.Kind.FAILED) call.close(EtcdError.TIMEOUT.status());
-            else if (answer.revision() > opened.revision()) then.run();
-            else complete(call, opened, then);
-        });
+        run(
+                node.cluster(call.user()),
+                Step.CONTINUE,
+                Bytes.EMPTY,
+                answer -> {
+                    if (answer.kind() == Answer.Kind.FAILED) call.close(EtcdError.TIMEOUT.status());
+                    else if (answer.revision() > opened.revision()) then.run();
+                    else complete(call, opened, then);
+                });
     }
 
-    private void submit(Cluster cluster, List<Consistency> level, Operation operation, Consumer<Answer> then) {
+    private void submit(
+            Cluster cluster, List<Consistency> level, Operation operation, Consumer<Answer> then) {
         TableId asked = table;
         if (asked == null) {
             node.loop().execute(() -> then.accept(Answer.failed(EtcdError.NO_LEADER.status())));
             return;
         }
-        cluster.submit(new ClientRequest(asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE),
+        cluster.submit(
+                new ClientRequest(
+                        asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE),
                 outcome -> then.accept(answerOf(outcome, asked)));
     }
 
     private Answer answerOf(Outcome outcome, TableId asked) {
-        if (!(outcome instanceof Outcome.Done done && done.result() instanceof Result.ProgramOutput(Bytes output)))
+        if (!(outcome instanceof Outcome.Done done
+                && done.result() instanceof Result.ProgramOutput(Bytes output)))
             return Answer.failed(statusOf(outcome));
         if (output.isEmpty()) return new Answer(Answer.Kind.BUSY, 0, output);
         Answer answer = Protobuf.decode(Answer.class, output);
         if (!asked.equals(table)) return answer;
         seenRevision = Math.max(seenRevision, answer.revision());
-        if (done.position().position() instanceof Position.LogIndex(long index)) seenIndex = Math.max(seenIndex, index);
+        if (done.position().position() instanceof Position.LogIndex(long index))
+            seenIndex = Math.max(seenIndex, index);
         return answer;
     }
 
     /// For an outcome that is not what was asked for. Whatever is no refusal is a timeout, which
     /// etcd's clients know to be uncertain.
     public static Status statusOf(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message))) return EtcdError.TIMEOUT.status();
+        if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
+            return EtcdError.TIMEOUT.status();
         return switch (code) {
             case NO_LEADER, NO_QUORUM -> EtcdError.NO_LEADER.status();
             case EXPIRED, NO_ANSWER -> EtcdError.TIMEOUT.status();

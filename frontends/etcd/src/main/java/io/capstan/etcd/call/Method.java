@@ -7,7 +7,10 @@ import java.util.function.Function;
 ///
 /// @param open begins a call, and returns what gets its requests
 public record Method<Q extends Record>(
-        String name, Class<Q> request, Class<? extends Record> response, Shape shape,
+        String name,
+        Class<Q> request,
+        Class<? extends Record> response,
+        Shape shape,
         Function<Call, Receiver<Q>> open) {
     public enum Shape {
         UNARY,

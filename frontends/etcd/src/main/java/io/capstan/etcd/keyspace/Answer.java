@@ -43,8 +43,8 @@ public record Answer(Kind kind, long revision, Bytes body) {
     /// The answer to [Step#SUMMARY].
     public record Summary(long compacted, long bytes, List<Cluster.Alarm> alarms) {}
 
-    /// Asks for the changes of some keys from a place on. If it `waits`, the program has no
-    /// output until the history reaches that place.
+    /// Asks for the changes of some keys from a place on. If it `waits`, the program has no output
+    /// until the history reaches that place.
     public record ChangesRequest(Place from, Keys keys, boolean wantsPrevious, boolean waits) {}
 
     /// The changes before `next`, which can lie inside a revision. If the history no longer has

@@ -29,7 +29,9 @@ record Change(KeyValue kv, int valueBytes, long order, long number, List<Place> 
         KeyValue stored = length > MAX_INLINE_BYTES ? kv.withoutValue() : kv;
         if (previous == null) return new Change(stored, length, order, 1, List.of());
         List<Place> earlier = new ArrayList<>(previous.earlier);
-        for (int level = 0; level <= Long.numberOfTrailingZeros(previous.number) / SKIP_BITS; level++)
+        for (int level = 0;
+                level <= Long.numberOfTrailingZeros(previous.number) / SKIP_BITS;
+                level++)
             if (level < earlier.size()) earlier.set(level, previous.place());
             else earlier.add(previous.place());
         return new Change(stored, length, order, previous.number + 1, earlier);
@@ -70,9 +72,13 @@ record Change(KeyValue kv, int valueBytes, long order, long number, List<Place> 
     static Change decode(Bytes bytes) {
         WireReader in = new WireReader(bytes);
         if (in.u8() != FORMAT) throw new MalformedDataException("unknown format of a change");
-        KeyValue kv = new KeyValue(in.bytes(), in.varint(), in.varint(), in.varint(), in.bytes(), in.i64());
-        Change change = new Change(kv, in.varintAsInt(), in.varint(), in.varint(), new ArrayList<>());
-        for (int left = in.count(); left > 0; left--) change.earlier.add(new Place(in.varint(), in.varint()));
+        KeyValue kv =
+                new KeyValue(
+                        in.bytes(), in.varint(), in.varint(), in.varint(), in.bytes(), in.i64());
+        Change change =
+                new Change(kv, in.varintAsInt(), in.varint(), in.varint(), new ArrayList<>());
+        for (int left = in.count(); left > 0; left--)
+            change.earlier.add(new Place(in.varint(), in.varint()));
         return change;
     }
 }

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// The keys at any revision since the last compaction, during one run of the program.
 ///
 /// Invariants
-/// 1. All changes of one run have the revision after [State#revision], which [#commit] makes current.
-/// 2. Of each key, the history holds all changes from [State#released] on, and the last one
-///    before it unless that is a deletion.
+/// 1. All changes of one run have the revision after [State#revision], which [#commit] makes
+///    current.
+/// 2. Of each key, the history holds all changes from [State#released] on, and the last one before
+///    it unless that is a deletion.
 final class History {
     /// Each step of a compaction looks at so many changes; a deadline starts the next.
     private static final int SWEEP_STEP = 256;
@@ -62,24 +63,30 @@ final class History {
             Change change = at(newest(keys.key()), revision);
             if (change != null) visitor.test(change);
         } else if (!keys.isEmpty()) {
-            rows.scan(RowKeys.newest(keys), row -> {
-                Change change = at(Change.decode(row.value()), revision);
-                return change == null || visitor.test(change);
-            });
+            rows.scan(
+                    RowKeys.newest(keys),
+                    row -> {
+                        Change change = at(Change.decode(row.value()), revision);
+                        return change == null || visitor.test(change);
+                    });
         }
     }
 
     void scanChanges(Place from, long untilRevision, Predicate<Change> visitor) {
         if (from.revision() < untilRevision)
-            rows.scan(RowKeys.history(from, untilRevision), row -> visitor.test(Change.decode(row.value())));
+            rows.scan(
+                    RowKeys.history(from, untilRevision),
+                    row -> visitor.test(Change.decode(row.value())));
     }
 
     KeyValue withValue(Change change) {
         KeyValue kv = change.kv();
         if (change.isInline()) return kv;
         Bytes value = part(change, 0);
-        for (int part = 1; value.length() < change.valueBytes(); part++) value = value.concat(part(change, part));
-        return new KeyValue(kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), value, kv.lease());
+        for (int part = 1; value.length() < change.valueBytes(); part++)
+            value = value.concat(part(change, part));
+        return new KeyValue(
+                kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), value, kv.lease());
     }
 
     private Bytes part(Change change, int number) {
@@ -90,7 +97,10 @@ final class History {
         long revision = state.revision + 1;
         KeyValue old = newest != null && newest.kv().exists() ? newest.kv() : null;
         long created = old == null ? revision : old.createRevision();
-        append(newest, new KeyValue(key, created, revision, old == null ? 1 : old.version() + 1, value, lease));
+        append(
+                newest,
+                new KeyValue(
+                        key, created, revision, old == null ? 1 : old.version() + 1, value, lease));
     }
 
     void delete(Change newest) {
@@ -103,7 +113,9 @@ final class History {
         rows.put(RowKeys.newest(kv.key()), encoded);
         rows.put(RowKeys.history(change.place()), encoded);
         for (int from = 0; !change.isInline() && from < change.valueBytes(); from += PART_BYTES)
-            rows.put(RowKeys.valuePart(change.place(), from / PART_BYTES), kv.value().slice(from, Math.min(change.valueBytes(), from + PART_BYTES)));
+            rows.put(
+                    RowKeys.valuePart(change.place(), from / PART_BYTES),
+                    kv.value().slice(from, Math.min(change.valueBytes(), from + PART_BYTES)));
         moveAttachment(kv.key(), newest == null ? 0 : newest.kv().lease(), kv.lease());
         state.bytes += change.bytes();
     }
@@ -117,7 +129,10 @@ final class History {
     /// Takes one step of compaction, and returns whether another is needed.
     boolean sweep() {
         List<Change> passed = new ArrayList<>();
-        scanChanges(state.swept, state.released, change -> passed.add(change) && passed.size() < SWEEP_STEP);
+        scanChanges(
+                state.swept,
+                state.released,
+                change -> passed.add(change) && passed.size() < SWEEP_STEP);
         passed.forEach(this::removeReplacedBy);
         boolean isMore = passed.size() == SWEEP_STEP;
         state.swept = isMore ? passed.getLast().place().next() : Place.startOf(state.released);
@@ -125,12 +140,14 @@ final class History {
     }
 
     private void removeReplacedBy(Change change) {
-        Change replaced = change.earlier().isEmpty() ? null : read(RowKeys.history(change.previous()));
+        Change replaced =
+                change.earlier().isEmpty() ? null : read(RowKeys.history(change.previous()));
         if (replaced != null) remove(replaced);
         if (change.kv().exists()) return;
         remove(change);
         Change newest = newest(change.kv().key());
-        if (newest != null && newest.place().equals(change.place())) rows.delete(RowKeys.newest(change.kv().key()));
+        if (newest != null && newest.place().equals(change.place()))
+            rows.delete(RowKeys.newest(change.kv().key()));
     }
 
     private void remove(Change change) {

@@ -14,10 +14,16 @@ record Import(ProgramRows rows, State state, History history, Leases leases) {
 
     /// Returns false if the step must be sent again.
     boolean step(Migration.ImportRequest request) {
-        boolean isRepeated = request.step() == state.migrationStep && (request.last() ? state.migration == 0 : request.migration() == state.migration);
+        boolean isRepeated =
+                request.step() == state.migrationStep
+                        && (request.last()
+                                ? state.migration == 0
+                                : request.migration() == state.migration);
         if (isRepeated && request.step() > 0) return true;
         if (request.step() == 1 && request.migration() != 0) return claim(request.migration());
-        if (state.migration == 0 || request.migration() != state.migration || request.step() != state.migrationStep + 1)
+        if (state.migration == 0
+                || request.migration() != state.migration
+                || request.step() != state.migrationStep + 1)
             throw EtcdError.NOT_MIGRATING.exception();
         for (KeyValue kv : request.kvs()) history.append(history.newest(kv.key()), kv);
         for (Lease.GrantRequest lease : request.leases()) {
@@ -25,7 +31,8 @@ record Import(ProgramRows rows, State state, History history, Leases leases) {
             leases.renew(lease.id());
         }
         state.revision = Math.max(state.revision, request.revision());
-        if (request.compacted() > 0) state.compacted = state.released = Math.min(state.revision, request.compacted());
+        if (request.compacted() > 0)
+            state.compacted = state.released = Math.min(state.revision, request.compacted());
         state.migrationStep++;
         if (request.last()) state.migration = state.order = 0;
         return true;
@@ -35,10 +42,12 @@ record Import(ProgramRows rows, State state, History history, Leases leases) {
         if (state.migration == 0 && (state.revision > 1 || !leases.list().leases().isEmpty()))
             throw EtcdError.NOT_EMPTY.exception();
         int[] removed = {0};
-        rows.scan(RowKeys.ALL, row -> {
-            rows.delete(row.key());
-            return ++removed[0] < REMOVAL_STEP;
-        });
+        rows.scan(
+                RowKeys.ALL,
+                row -> {
+                    rows.delete(row.key());
+                    return ++removed[0] < REMOVAL_STEP;
+                });
         state.migration = migration;
         state.migrationStep = removed[0] < REMOVAL_STEP ? 1 : 0;
         state.revision = 1;

@@ -38,10 +38,15 @@ public final class KeyspaceProgram implements ShardProgram {
         Step step = Step.of(arguments);
         Bytes request = arguments.slice(1, arguments.length());
         State state = State.read(rows);
-        if (step == Step.CHANGES && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state)) return Bytes.EMPTY;
+        if (step == Step.CHANGES
+                && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state))
+            return Bytes.EMPTY;
         Answer answer;
         try {
-            answer = step.writes() ? new Writes(rows, state).run(step, request) : read(step, request, rows, state);
+            answer =
+                    step.writes()
+                            ? new Writes(rows, state).run(step, request)
+                            : read(step, request, rows, state);
         } catch (StatusException e) {
             answer = Answer.failed(e.status());
         }
@@ -57,24 +62,47 @@ public final class KeyspaceProgram implements ShardProgram {
         Leases leases = new Leases(rows);
         Operations operations = new Operations(state, history, leases);
         Reads reads = new Reads(state, history);
-        Record response = switch (step) {
-            case RANGE -> range(Protobuf.decode(Kv.RangeRequest.class, request), operations, state);
-            case READING_TXN -> operations.txn(Protobuf.decode(Kv.TxnRequest.class, request));
-            case PAGE -> reads.page(Protobuf.decode(Kv.RangeRequest.class, request));
-            case CHANGES -> reads.changes(Protobuf.decode(Answer.ChangesRequest.class, request));
-            case SUMMARY -> new Answer.Summary(state.compacted, state.bytes, state.alarms);
-            case HASH -> reads.hash(Protobuf.decode(Cluster.HashRequest.class, request).revision());
-            case TIME_TO_LIVE -> leases.timeToLive(Protobuf.decode(Lease.TimeToLiveRequest.class, request));
-            case LEASES -> leases.list();
-            case PUT, DELETE, TXN, COMPACT, GRANT, RENEW, REVOKE, EXPIRE, CONTINUE, ALARM, IMPORT, RELEASE ->
-                    throw new IllegalArgumentException(step + " is no query");
-        };
+        Record response =
+                switch (step) {
+                    case RANGE ->
+                            range(
+                                    Protobuf.decode(Kv.RangeRequest.class, request),
+                                    operations,
+                                    state);
+                    case READING_TXN ->
+                            operations.txn(Protobuf.decode(Kv.TxnRequest.class, request));
+                    case PAGE -> reads.page(Protobuf.decode(Kv.RangeRequest.class, request));
+                    case CHANGES ->
+                            reads.changes(Protobuf.decode(Answer.ChangesRequest.class, request));
+                    case SUMMARY -> new Answer.Summary(state.compacted, state.bytes, state.alarms);
+                    case HASH ->
+                            reads.hash(
+                                    Protobuf.decode(Cluster.HashRequest.class, request).revision());
+                    case TIME_TO_LIVE ->
+                            leases.timeToLive(
+                                    Protobuf.decode(Lease.TimeToLiveRequest.class, request));
+                    case LEASES -> leases.list();
+                    case PUT,
+                            DELETE,
+                            TXN,
+                            COMPACT,
+                            GRANT,
+                            RENEW,
+                            REVOKE,
+                            EXPIRE,
+                            CONTINUE,
+                            ALARM,
+                            IMPORT,
+                            RELEASE ->
+                            throw new IllegalArgumentException(step + " is no query");
+                };
         return response == null
                 ? new Answer(Kind.TOO_LARGE, state.revision, Bytes.EMPTY)
                 : new Answer(Kind.DONE, state.revision, Protobuf.encode(response));
     }
 
-    private static Kv.@Nullable RangeResponse range(Kv.RangeRequest request, Operations operations, State state) {
+    private static Kv.@Nullable RangeResponse range(
+            Kv.RangeRequest request, Operations operations, State state) {
         if (state.has(Cluster.AlarmType.CORRUPT)) throw EtcdError.CORRUPT.exception();
         if (request.revision() > 0) state.requireReadable(request.revision());
         Selection selection = operations.select(request, MAX_RANGE_BYTES);

@@ -46,7 +46,8 @@ final class Leases {
     }
 
     void set(long id, long ttl) {
-        rows.put(RowKeys.lease(id), Bytes.ofLong(Math.clamp(ttl, MIN_TTL_SECONDS, MAX_TTL_SECONDS)));
+        rows.put(
+                RowKeys.lease(id), Bytes.ofLong(Math.clamp(ttl, MIN_TTL_SECONDS, MAX_TTL_SECONDS)));
     }
 
     Lease.Granted renew(long id) {
@@ -57,7 +58,10 @@ final class Leases {
 
     void expireIn(long id, long millis, long graceMillis) {
         Bytes call = Step.EXPIRE.arguments(Protobuf.encode(new Lease.Id(id)));
-        rows.put(RowKeys.expiry(id), new Deadline(rows.time().millis() + millis, graceMillis, KeyspaceProgram.KIND, call).encode());
+        rows.put(
+                RowKeys.expiry(id),
+                new Deadline(rows.time().millis() + millis, graceMillis, KeyspaceProgram.KIND, call)
+                        .encode());
     }
 
     void remove(long id) {
@@ -69,7 +73,9 @@ final class Leases {
     List<Bytes> attached(long id, Bytes first, int limit) {
         List<Bytes> keys = new ArrayList<>();
         Bytes end = RowKeys.attachment(id, Bytes.EMPTY).prefixEnd();
-        rows.scan(new KeyRange(RowKeys.attachment(id, first), end), row -> keys.add(RowKeys.attachedKey(row.key())) && keys.size() < limit);
+        rows.scan(
+                new KeyRange(RowKeys.attachment(id, first), end),
+                row -> keys.add(RowKeys.attachedKey(row.key())) && keys.size() < limit);
         return keys;
     }
 
@@ -77,18 +83,29 @@ final class Leases {
         long id = request.id();
         long ttl = ttl(id);
         if (ttl == 0) return new Lease.TimeToLiveResponse(null, id, -1, 0, List.of());
-        long leftMillis = rows.value(RowKeys.expiry(id)).map(Leases::dueMillis).orElse(0L) - rows.time().millis();
-        List<Bytes> keys = request.keys() ? attached(id, Bytes.EMPTY, Integer.MAX_VALUE) : List.of();
-        return new Lease.TimeToLiveResponse(null, id, Math.clamp((leftMillis - 1) / 1000, 0, ttl), ttl, keys);
+        long leftMillis =
+                rows.value(RowKeys.expiry(id)).map(Leases::dueMillis).orElse(0L)
+                        - rows.time().millis();
+        List<Bytes> keys =
+                request.keys() ? attached(id, Bytes.EMPTY, Integer.MAX_VALUE) : List.of();
+        return new Lease.TimeToLiveResponse(
+                null, id, Math.clamp((leftMillis - 1) / 1000, 0, ttl), ttl, keys);
     }
 
     /// In the order in which they expire.
     Lease.LeasesResponse list() {
         record Due(long millis, long id) {}
         List<Due> all = new ArrayList<>();
-        rows.scan(RowKeys.withPrefix(RowKeys.EXPIRIES), row -> all.add(new Due(dueMillis(row.value()), row.key().longAt(RowKeys.EXPIRIES.length()))));
+        rows.scan(
+                RowKeys.withPrefix(RowKeys.EXPIRIES),
+                row ->
+                        all.add(
+                                new Due(
+                                        dueMillis(row.value()),
+                                        row.key().longAt(RowKeys.EXPIRIES.length()))));
         all.sort(Comparator.comparingLong(Due::millis));
-        return new Lease.LeasesResponse(null, all.stream().map(due -> new Lease.Id(due.id())).toList());
+        return new Lease.LeasesResponse(
+                null, all.stream().map(due -> new Lease.Id(due.id())).toList());
     }
 
     private static long dueMillis(Bytes deadline) {

@@ -43,11 +43,15 @@ final class Operations {
     Selection select(RangeRequest request, long maxBytes) {
         Selection selection = new Selection(request);
         long revision = request.revision() > 0 ? request.revision() : history.latest();
-        history.scan(request.keys(), revision, change -> {
-            if (selection.counts(change.kv()))
-                selection.add(selection.needsValues() ? history.withValue(change) : change.kv());
-            return selection.bytes() <= maxBytes;
-        });
+        history.scan(
+                request.keys(),
+                revision,
+                change -> {
+                    if (selection.counts(change.kv()))
+                        selection.add(
+                                selection.needsValues() ? history.withValue(change) : change.kv());
+                    return selection.bytes() <= maxBytes;
+                });
         return selection;
     }
 
@@ -82,7 +86,8 @@ final class Operations {
             if (request.ignoreLease()) lease = kept.kv().lease();
         }
         history.put(newest, request.key(), value, lease);
-        return new PutResponse(header, request.prevKv() && old != null ? history.withValue(old) : null);
+        return new PutResponse(
+                header, request.prevKv() && old != null ? history.withValue(old) : null);
     }
 
     /// The keys that exist, but no more than `limit`.
@@ -93,9 +98,11 @@ final class Operations {
     }
 
     DeleteRangeResponse delete(List<Change> found, boolean wantsPrevious, boolean hasHeader) {
-        List<KeyValue> previous = wantsPrevious ? found.stream().map(history::withValue).toList() : List.of();
+        List<KeyValue> previous =
+                wantsPrevious ? found.stream().map(history::withValue).toList() : List.of();
         found.forEach(history::delete);
-        return new DeleteRangeResponse(hasHeader ? Header.at(history.latest()) : null, found.size(), previous);
+        return new DeleteRangeResponse(
+                hasHeader ? Header.at(history.latest()) : null, found.size(), previous);
     }
 
     TxnResponse txn(TxnRequest request) {
@@ -109,7 +116,8 @@ final class Operations {
                 leases.require(put.lease());
             }
         for (Record each : chosen)
-            if (each instanceof RangeRequest range && range.revision() != 0) state.requireReadable(range.revision());
+            if (each instanceof RangeRequest range && range.revision() != 0)
+                state.requireReadable(range.revision());
         return run(request, decisions, null);
     }
 
@@ -121,19 +129,32 @@ final class Operations {
             else chosen.add(Objects.requireNonNull(op.request()));
     }
 
-    private TxnResponse run(TxnRequest request, ArrayDeque<Boolean> decisions, @Nullable Header header) {
+    private TxnResponse run(
+            TxnRequest request, ArrayDeque<Boolean> decisions, @Nullable Header header) {
         boolean succeeded = decisions.remove();
         List<ResponseOp> responses = new ArrayList<>();
-        for (RequestOp op : succeeded ? request.success() : request.failure()) responses.add(run(op, decisions));
+        for (RequestOp op : succeeded ? request.success() : request.failure())
+            responses.add(run(op, decisions));
         return new TxnResponse(header, succeeded, responses);
     }
 
     private ResponseOp run(RequestOp op, ArrayDeque<Boolean> decisions) {
         return switch (Objects.requireNonNull(op.request())) {
             case RangeRequest range -> new ResponseOp(range(range), null, null, null);
-            case PutRequest put -> new ResponseOp(null, put(put, Header.at(state.revision + 1)), null, null);
-            case DeleteRangeRequest delete -> new ResponseOp(null, null, delete(existing(delete.keys(), Integer.MAX_VALUE), delete.prevKv(), true), null);
-            case Record nested -> new ResponseOp(null, null, null, run((TxnRequest) nested, decisions, Header.at(0)));
+            case PutRequest put ->
+                    new ResponseOp(null, put(put, Header.at(state.revision + 1)), null, null);
+            case DeleteRangeRequest delete ->
+                    new ResponseOp(
+                            null,
+                            null,
+                            delete(
+                                    existing(delete.keys(), Integer.MAX_VALUE),
+                                    delete.prevKv(),
+                                    true),
+                            null);
+            case Record nested ->
+                    new ResponseOp(
+                            null, null, null, run((TxnRequest) nested, decisions, Header.at(0)));
         };
     }
 
@@ -146,24 +167,34 @@ final class Operations {
     private boolean holds(Compare compare) {
         boolean[] found = {false};
         boolean[] holds = {true};
-        history.scan(compare.keys(), state.revision, change -> {
-            found[0] = true;
-            holds[0] = holds(compare, compare.target() == CompareTarget.VALUE ? history.withValue(change) : change.kv());
-            return holds[0];
-        });
+        history.scan(
+                compare.keys(),
+                state.revision,
+                change -> {
+                    found[0] = true;
+                    holds[0] =
+                            holds(
+                                    compare,
+                                    compare.target() == CompareTarget.VALUE
+                                            ? history.withValue(change)
+                                            : change.kv());
+                    return holds[0];
+                });
         if (found[0]) return holds[0];
-        return compare.target() != CompareTarget.VALUE && holds(compare, KeyValue.deleted(compare.key(), 0));
+        return compare.target() != CompareTarget.VALUE
+                && holds(compare, KeyValue.deleted(compare.key(), 0));
     }
 
     private static boolean holds(Compare compare, KeyValue kv) {
-        int order = switch (compare.target()) {
-            case VERSION -> Long.compare(kv.version(), compare.version());
-            case CREATE -> Long.compare(kv.createRevision(), compare.createRevision());
-            case MOD -> Long.compare(kv.modRevision(), compare.modRevision());
-            case VALUE -> kv.value().compareTo(compare.value());
-            case LEASE -> Long.compare(kv.lease(), compare.lease());
-            case UNRECOGNIZED -> 0;
-        };
+        int order =
+                switch (compare.target()) {
+                    case VERSION -> Long.compare(kv.version(), compare.version());
+                    case CREATE -> Long.compare(kv.createRevision(), compare.createRevision());
+                    case MOD -> Long.compare(kv.modRevision(), compare.modRevision());
+                    case VALUE -> kv.value().compareTo(compare.value());
+                    case LEASE -> Long.compare(kv.lease(), compare.lease());
+                    case UNRECOGNIZED -> 0;
+                };
         return switch (compare.result()) {
             case EQUAL -> order == 0;
             case GREATER -> order > 0;

@@ -35,17 +35,21 @@ final class Reads {
         boolean needsValues = new Selection(request).needsValues();
         List<KeyValue> kvs = new ArrayList<>();
         long[] bytes = {0};
-        history.scan(request.keys(), request.revision(), change -> {
-            kvs.add(needsValues ? history.withValue(change) : change.kv().withoutValue());
-            bytes[0] += Selection.bytes(kvs.getLast());
-            return bytes[0] < PAGE_BYTES;
-        });
+        history.scan(
+                request.keys(),
+                request.revision(),
+                change -> {
+                    kvs.add(needsValues ? history.withValue(change) : change.kv().withoutValue());
+                    bytes[0] += Selection.bytes(kvs.getLast());
+                    return bytes[0] < PAGE_BYTES;
+                });
         return new Kv.RangeResponse(null, kvs, bytes[0] >= PAGE_BYTES, 0);
     }
 
     Answer.Changes changes(Answer.ChangesRequest request) {
         Place from = request.from();
-        if (from.revision() < state.released) return new Answer.Changes(state.compacted, from, List.of());
+        if (from.revision() < state.released)
+            return new Answer.Changes(state.compacted, from, List.of());
         if (from.revision() > state.revision) return new Answer.Changes(0, from, List.of());
         ChangesPage page = new ChangesPage(request);
         history.scanChanges(from, state.revision + 1, page::add);
@@ -89,10 +93,13 @@ final class Reads {
         if (revision > 0) state.requireReadable(revision);
         if (revision > 0 && revision == state.compacted) throw EtcdError.COMPACTED.exception();
         CRC32C checksum = new CRC32C();
-        history.scan(Keys.ALL, revision > 0 ? revision : state.revision, change -> {
-            Protobuf.encode(history.withValue(change)).addTo(checksum);
-            return true;
-        });
+        history.scan(
+                Keys.ALL,
+                revision > 0 ? revision : state.revision,
+                change -> {
+                    Protobuf.encode(history.withValue(change)).addTo(checksum);
+                    return true;
+                });
         return new Cluster.HashResponse(null, (int) checksum.getValue(), state.compacted);
     }
 }

@@ -24,21 +24,31 @@ public final class Selection {
 
     public Selection(RangeRequest request) {
         this.request = request;
-        isFiltered = (request.minModRevision() | request.maxModRevision() | request.minCreateRevision() | request.maxCreateRevision()) != 0;
+        isFiltered =
+                (request.minModRevision()
+                                | request.maxModRevision()
+                                | request.minCreateRevision()
+                                | request.maxCreateRevision())
+                        != 0;
     }
 
     public boolean needsValues() {
-        return !request.countOnly() && (!request.keysOnly() || request.sortTarget() == SortTarget.VALUE);
+        return !request.countOnly()
+                && (!request.keysOnly() || request.sortTarget() == SortTarget.VALUE);
     }
 
     /// Counts the key, and returns whether it must be [added][#add].
     public boolean counts(KeyValue kv) {
         count++;
         if (request.countOnly()) return false;
-        boolean needsAll = request.limit() <= 0 || isFiltered || request.sortOrder() != SortOrder.NONE;
+        boolean needsAll =
+                request.limit() <= 0 || isFiltered || request.sortOrder() != SortOrder.NONE;
         return (needsAll || kept.size() <= request.limit())
                 && isWithin(kv.modRevision(), request.minModRevision(), request.maxModRevision())
-                && isWithin(kv.createRevision(), request.minCreateRevision(), request.maxCreateRevision());
+                && isWithin(
+                        kv.createRevision(),
+                        request.minCreateRevision(),
+                        request.maxCreateRevision());
     }
 
     private static boolean isWithin(long revision, long min, long max) {
@@ -72,13 +82,14 @@ public final class Selection {
 
     private void sort() {
         if (kept.size() < 2) return;
-        Comparator<KeyValue> order = switch (request.sortTarget()) {
-            case KEY, UNRECOGNIZED -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparingLong(KeyValue::version);
-            case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-            case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-            case VALUE -> Comparator.comparing(KeyValue::value);
-        };
+        Comparator<KeyValue> order =
+                switch (request.sortTarget()) {
+                    case KEY, UNRECOGNIZED -> Comparator.comparing(KeyValue::key);
+                    case VERSION -> Comparator.comparingLong(KeyValue::version);
+                    case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
+                    case MOD -> Comparator.comparingLong(KeyValue::modRevision);
+                    case VALUE -> Comparator.comparing(KeyValue::value);
+                };
         kept.sort(request.sortOrder() == SortOrder.DESCEND ? order.reversed() : order);
     }
 }

@@ -30,8 +30,19 @@ public final class State {
     public record OpenDeletion(Keys rest, long lease) {}
 
     /// The row, in protobuf.
-    public record Stored(int format, long time, long revision, long compacted, long released, @Nullable Place swept, long bytes, long order,
-            @Nullable OpenDeletion deletion, List<Cluster.Alarm> alarms, long migration, long migrationStep) {}
+    public record Stored(
+            int format,
+            long time,
+            long revision,
+            long compacted,
+            long released,
+            @Nullable Place swept,
+            long bytes,
+            long order,
+            @Nullable OpenDeletion deletion,
+            List<Cluster.Alarm> alarms,
+            long migration,
+            long migrationStep) {}
 
     long revision = 1;
     long compacted = NEVER_COMPACTED;
@@ -61,7 +72,8 @@ public final class State {
 
     private void load(Row row) {
         Stored stored = Protobuf.decode(Stored.class, row.value());
-        if (stored.format() != FORMAT) throw new MalformedDataException("unknown format of the state");
+        if (stored.format() != FORMAT)
+            throw new MalformedDataException("unknown format of the state");
         revision = stored.revision();
         compacted = stored.compacted();
         released = stored.released();
@@ -77,7 +89,22 @@ public final class State {
     }
 
     void write(ProgramRows rows) {
-        rows.put(RowKeys.STATE, Protobuf.encode(new Stored(FORMAT, rows.time().value(), revision, compacted, released, swept, bytes, order, deletion, alarms, migration, migrationStep)));
+        rows.put(
+                RowKeys.STATE,
+                Protobuf.encode(
+                        new Stored(
+                                FORMAT,
+                                rows.time().value(),
+                                revision,
+                                compacted,
+                                released,
+                                swept,
+                                bytes,
+                                order,
+                                deletion,
+                                alarms,
+                                migration,
+                                migrationStep)));
     }
 
     void requireReadable(long at) {

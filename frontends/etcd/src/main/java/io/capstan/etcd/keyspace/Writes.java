@@ -21,8 +21,8 @@ import java.util.Objects;
 /// One command of the keyspace.
 ///
 /// A deletion of very many keys takes several entries but one revision. Until it is complete, reads
-/// see the revision before it, and every other command takes a step of it and must be sent again.
-/// A deadline completes it if no command comes.
+/// see the revision before it, and every other command takes a step of it and must be sent again. A
+/// deadline completes it if no command comes.
 final class Writes {
     /// A deletion of more keys stays open after its first entry.
     private static final int DELETION_STEP = 1024;
@@ -51,20 +51,24 @@ final class Writes {
     }
 
     Answer run(Step step, Bytes request) {
-        if (step == Step.IMPORT) return load(Protobuf.decode(Migration.ImportRequest.class, request));
+        if (step == Step.IMPORT)
+            return load(Protobuf.decode(Migration.ImportRequest.class, request));
         if (state.migration != 0 || state.deletion != null) return postpone(step, request);
-        if (state.has(AlarmType.CORRUPT) && !List.of(Step.ALARM, Step.CONTINUE, Step.EXPIRE, Step.RELEASE).contains(step))
+        if (state.has(AlarmType.CORRUPT)
+                && !List.of(Step.ALARM, Step.CONTINUE, Step.EXPIRE, Step.RELEASE).contains(step))
             throw EtcdError.CORRUPT.exception();
         return switch (step) {
             case PUT -> committed(operations.put(Protobuf.decode(Kv.PutRequest.class, request)));
             case TXN -> committed(operations.txn(Protobuf.decode(Kv.TxnRequest.class, request)));
             case DELETE -> delete(Protobuf.decode(Kv.DeleteRangeRequest.class, request));
-            case COMPACT -> compact(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
+            case COMPACT ->
+                    compact(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
             case GRANT -> grant(Protobuf.decode(Lease.GrantRequest.class, request));
             case RENEW -> done(leases.renew(lease(request)));
             case REVOKE, EXPIRE -> revoke(lease(request));
             case CONTINUE -> sweep();
-            case RELEASE -> release(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
+            case RELEASE ->
+                    release(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
             case ALARM -> alarm(Protobuf.decode(Cluster.AlarmRequest.class, request));
             case RANGE, PAGE, CHANGES, SUMMARY, HASH, TIME_TO_LIVE, LEASES, READING_TXN, IMPORT ->
                     throw new IllegalArgumentException(step + " is no command");
@@ -85,8 +89,11 @@ final class Writes {
 
     private Answer delete(Kv.DeleteRangeRequest request) {
         List<Change> found = operations.existing(request.keys(), DELETION_STEP);
-        boolean isLong = request.prevKv() && found.stream().mapToLong(Change::bytes).sum() > MAX_PREVIOUS_BYTES;
-        if (found.size() < DELETION_STEP && !isLong) return committed(operations.delete(found, request.prevKv(), false));
+        boolean isLong =
+                request.prevKv()
+                        && found.stream().mapToLong(Change::bytes).sum() > MAX_PREVIOUS_BYTES;
+        if (found.size() < DELETION_STEP && !isLong)
+            return committed(operations.delete(found, request.prevKv(), false));
         state.deletion = new OpenDeletion(request.keys(), 0);
         continueLater();
         return stored(Kind.OPENED);
@@ -99,14 +106,20 @@ final class Writes {
     }
 
     private void continueDeletion(OpenDeletion deletion) {
-        List<Change> found = deletion.lease() == 0
-                ? operations.existing(deletion.rest(), DELETION_STEP)
-                : leases.attached(deletion.lease(), deletion.rest().key(), DELETION_STEP).stream()
-                        .map(key -> Objects.requireNonNull(history.newest(key))).toList();
+        List<Change> found =
+                deletion.lease() == 0
+                        ? operations.existing(deletion.rest(), DELETION_STEP)
+                        : leases
+                                .attached(deletion.lease(), deletion.rest().key(), DELETION_STEP)
+                                .stream()
+                                .map(key -> Objects.requireNonNull(history.newest(key)))
+                                .toList();
         found.forEach(history::delete);
         boolean wasOpen = state.deletion != null;
         if (found.size() == DELETION_STEP) {
-            state.deletion = new OpenDeletion(deletion.rest().from(found.getLast().kv().key()), deletion.lease());
+            state.deletion =
+                    new OpenDeletion(
+                            deletion.rest().from(found.getLast().kv().key()), deletion.lease());
         } else {
             state.deletion = null;
             if (deletion.lease() != 0) leases.remove(deletion.lease());
@@ -124,8 +137,17 @@ final class Writes {
     }
 
     private void releaseLater() {
-        Bytes call = Step.RELEASE.arguments(Protobuf.encode(new Kv.CompactionRequest(state.compacted, true)));
-        rows.put(RowKeys.RELEASE, new Deadline(rows.time().millis() + RELEASE_MILLIS, RELEASE_MILLIS, KeyspaceProgram.KIND, call).encode());
+        Bytes call =
+                Step.RELEASE.arguments(
+                        Protobuf.encode(new Kv.CompactionRequest(state.compacted, true)));
+        rows.put(
+                RowKeys.RELEASE,
+                new Deadline(
+                                rows.time().millis() + RELEASE_MILLIS,
+                                RELEASE_MILLIS,
+                                KeyspaceProgram.KIND,
+                                call)
+                        .encode());
     }
 
     private Answer release(long revision) {
@@ -142,7 +164,9 @@ final class Writes {
 
     private void continueLater() {
         Bytes call = Step.CONTINUE.arguments(Bytes.EMPTY);
-        rows.put(RowKeys.WORK, new Deadline(rows.time().millis(), 0, KeyspaceProgram.KIND, call).encode());
+        rows.put(
+                RowKeys.WORK,
+                new Deadline(rows.time().millis(), 0, KeyspaceProgram.KIND, call).encode());
     }
 
     private Answer grant(Lease.GrantRequest request) {
@@ -154,16 +178,21 @@ final class Writes {
         Cluster.Alarm alarm = new Cluster.Alarm(request.memberId(), request.alarm());
         List<Cluster.Alarm> alarms = new ArrayList<>(state.alarms);
         boolean wasRaised = alarms.remove(alarm);
-        boolean raises = request.action() == AlarmAction.ACTIVATE && alarms.size() < MAX_ALARMS
-                && (alarm.alarm() == AlarmType.NOSPACE || alarm.alarm() == AlarmType.CORRUPT);
+        boolean raises =
+                request.action() == AlarmAction.ACTIVATE
+                        && alarms.size() < MAX_ALARMS
+                        && (alarm.alarm() == AlarmType.NOSPACE
+                                || alarm.alarm() == AlarmType.CORRUPT);
         if (raises) alarms.add(alarm);
         state.alarms = alarms;
         state.write(rows);
-        return done(new Cluster.AlarmResponse(null, raises || wasRaised ? List.of(alarm) : List.of()));
+        return done(
+                new Cluster.AlarmResponse(null, raises || wasRaised ? List.of(alarm) : List.of()));
     }
 
     private Answer load(Migration.ImportRequest request) {
-        return stored(new Import(rows, state, history, leases).step(request) ? Kind.DONE : Kind.BUSY);
+        return stored(
+                new Import(rows, state, history, leases).step(request) ? Kind.DONE : Kind.BUSY);
     }
 
     private Answer committed(Record response) {

@@ -11,7 +11,10 @@ public interface Auth {
 
     record AuthenticateResponse(@Nullable Header header, String token) {}
 
-    record StatusResponse(@Nullable Header header, boolean enabled, @Field(name = "authRevision", unsigned = true) long authRevision) {}
+    record StatusResponse(
+            @Nullable Header header,
+            boolean enabled,
+            @Field(name = "authRevision", unsigned = true) long authRevision) {}
 
     record UserOptions(boolean noPassword) {}
 
@@ -31,7 +34,12 @@ public interface Auth {
 
     record UsersResponse(@Nullable Header header, List<String> users) {}
 
-    enum PermissionType { READ, WRITE, READWRITE, UNRECOGNIZED }
+    enum PermissionType {
+        READ,
+        WRITE,
+        READWRITE,
+        UNRECOGNIZED
+    }
 
     record Permission(@Field(name = "permType") PermissionType type, Bytes key, Bytes rangeEnd) {
         public Keys keys() {

@@ -5,24 +5,46 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of the services `etcdserverpb.Cluster` and `etcdserverpb.Maintenance`.
 public interface Cluster {
-    record Member(@Field(name = "ID", unsigned = true) long id, String name, @Field(name = "peerURLs") List<String> peerUrls,
-            @Field(name = "clientURLs") List<String> clientUrls, @Field(name = "isLearner") boolean isLearner) {}
+    record Member(
+            @Field(name = "ID", unsigned = true) long id,
+            String name,
+            @Field(name = "peerURLs") List<String> peerUrls,
+            @Field(name = "clientURLs") List<String> clientUrls,
+            @Field(name = "isLearner") boolean isLearner) {}
 
     record MemberListResponse(@Nullable Header header, List<Member> members) {}
 
     record MemberRequest(@Field(name = "ID", unsigned = true) long id) {}
 
-    record StatusResponse(@Nullable Header header, String version, @Field(name = "dbSize") long dbSize,
-            @Field(unsigned = true) long leader, @Field(name = "raftIndex", unsigned = true) long raftIndex,
+    record StatusResponse(
+            @Nullable Header header,
+            String version,
+            @Field(name = "dbSize") long dbSize,
+            @Field(unsigned = true) long leader,
+            @Field(name = "raftIndex", unsigned = true) long raftIndex,
             @Field(name = "raftTerm", unsigned = true) long raftTerm,
-            @Field(name = "raftAppliedIndex", unsigned = true) long raftAppliedIndex, List<String> errors,
+            @Field(name = "raftAppliedIndex", unsigned = true) long raftAppliedIndex,
+            List<String> errors,
             @Field(name = "dbSizeInUse") long dbSizeInUse) {}
 
-    enum AlarmAction { GET, ACTIVATE, DEACTIVATE, UNRECOGNIZED }
+    enum AlarmAction {
+        GET,
+        ACTIVATE,
+        DEACTIVATE,
+        UNRECOGNIZED
+    }
 
-    enum AlarmType { NONE, NOSPACE, CORRUPT, UNRECOGNIZED }
+    enum AlarmType {
+        NONE,
+        NOSPACE,
+        CORRUPT,
+        UNRECOGNIZED
+    }
 
-    record AlarmRequest(AlarmAction action, @Field(name = "memberID", unsigned = true) long memberId, AlarmType alarm) {}
+    record AlarmRequest(
+            AlarmAction action,
+            @Field(name = "memberID", unsigned = true) long memberId,
+            AlarmType alarm) {}
 
     record Alarm(@Field(name = "memberID", unsigned = true) long memberId, AlarmType alarm) {}
 

@@ -7,24 +7,86 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of the service `etcdserverpb.KV`.
 public interface Kv {
-    enum SortOrder { NONE, ASCEND, DESCEND, UNRECOGNIZED }
+    enum SortOrder {
+        NONE,
+        ASCEND,
+        DESCEND,
+        UNRECOGNIZED
+    }
 
-    enum SortTarget { KEY, VERSION, CREATE, MOD, VALUE, UNRECOGNIZED }
+    enum SortTarget {
+        KEY,
+        VERSION,
+        CREATE,
+        MOD,
+        VALUE,
+        UNRECOGNIZED
+    }
 
-    record RangeRequest(Bytes key, Bytes rangeEnd, long limit, long revision, SortOrder sortOrder, SortTarget sortTarget,
-            boolean serializable, boolean keysOnly, boolean countOnly, long minModRevision, long maxModRevision,
-            long minCreateRevision, long maxCreateRevision) {
+    record RangeRequest(
+            Bytes key,
+            Bytes rangeEnd,
+            long limit,
+            long revision,
+            SortOrder sortOrder,
+            SortTarget sortTarget,
+            boolean serializable,
+            boolean keysOnly,
+            boolean countOnly,
+            long minModRevision,
+            long maxModRevision,
+            long minCreateRevision,
+            long maxCreateRevision) {
         public static RangeRequest of(Keys keys, long limit, long revision) {
-            return new RangeRequest(keys.key(), keys.end(), limit, revision, SortOrder.NONE, SortTarget.KEY, false, false, false, 0, 0, 0, 0);
+            return new RangeRequest(
+                    keys.key(),
+                    keys.end(),
+                    limit,
+                    revision,
+                    SortOrder.NONE,
+                    SortTarget.KEY,
+                    false,
+                    false,
+                    false,
+                    0,
+                    0,
+                    0,
+                    0);
         }
 
         public static RangeRequest count(Keys keys, long revision) {
-            return new RangeRequest(keys.key(), keys.end(), 0, revision, SortOrder.NONE, SortTarget.KEY, false, false, true, 0, 0, 0, 0);
+            return new RangeRequest(
+                    keys.key(),
+                    keys.end(),
+                    0,
+                    revision,
+                    SortOrder.NONE,
+                    SortTarget.KEY,
+                    false,
+                    false,
+                    true,
+                    0,
+                    0,
+                    0,
+                    0);
         }
 
         /// The first key by its creation; `maxCreateRevision` is no bound if it is 0.
         public static RangeRequest byCreation(Keys keys, SortOrder order, long maxCreateRevision) {
-            return new RangeRequest(keys.key(), keys.end(), 1, 0, order, SortTarget.CREATE, false, false, false, 0, 0, 0, maxCreateRevision);
+            return new RangeRequest(
+                    keys.key(),
+                    keys.end(),
+                    1,
+                    0,
+                    order,
+                    SortTarget.CREATE,
+                    false,
+                    false,
+                    false,
+                    0,
+                    0,
+                    0,
+                    maxCreateRevision);
         }
 
         public Keys keys() {
@@ -34,7 +96,13 @@ public interface Kv {
 
     record RangeResponse(@Nullable Header header, List<KeyValue> kvs, boolean more, long count) {}
 
-    record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease) {
+    record PutRequest(
+            Bytes key,
+            Bytes value,
+            long lease,
+            boolean prevKv,
+            boolean ignoreValue,
+            boolean ignoreLease) {
         public static PutRequest of(Bytes key, Bytes value, long lease) {
             return new PutRequest(key, value, lease, false, false, false);
         }
@@ -54,8 +122,11 @@ public interface Kv {
 
     record DeleteRangeResponse(@Nullable Header header, long deleted, List<KeyValue> prevKvs) {}
 
-    record RequestOp(@Nullable RangeRequest requestRange, @Nullable PutRequest requestPut,
-            @Nullable DeleteRangeRequest requestDeleteRange, @Nullable TxnRequest requestTxn) {
+    record RequestOp(
+            @Nullable RangeRequest requestRange,
+            @Nullable PutRequest requestPut,
+            @Nullable DeleteRangeRequest requestDeleteRange,
+            @Nullable TxnRequest requestTxn) {
         public static RequestOp of(Record request) {
             return new RequestOp(
                     request instanceof RangeRequest range ? range : null,
@@ -72,17 +143,50 @@ public interface Kv {
         }
     }
 
-    record ResponseOp(@Nullable RangeResponse responseRange, @Nullable PutResponse responsePut,
-            @Nullable DeleteRangeResponse responseDeleteRange, @Nullable TxnResponse responseTxn) {}
+    record ResponseOp(
+            @Nullable RangeResponse responseRange,
+            @Nullable PutResponse responsePut,
+            @Nullable DeleteRangeResponse responseDeleteRange,
+            @Nullable TxnResponse responseTxn) {}
 
-    enum CompareResult { EQUAL, GREATER, LESS, NOT_EQUAL, UNRECOGNIZED }
+    enum CompareResult {
+        EQUAL,
+        GREATER,
+        LESS,
+        NOT_EQUAL,
+        UNRECOGNIZED
+    }
 
-    enum CompareTarget { VERSION, CREATE, MOD, VALUE, LEASE, UNRECOGNIZED }
+    enum CompareTarget {
+        VERSION,
+        CREATE,
+        MOD,
+        VALUE,
+        LEASE,
+        UNRECOGNIZED
+    }
 
-    record Compare(CompareResult result, CompareTarget target, Bytes key, long version, long createRevision,
-            long modRevision, Bytes value, long lease, @Field(number = 64) Bytes rangeEnd) {
+    record Compare(
+            CompareResult result,
+            CompareTarget target,
+            Bytes key,
+            long version,
+            long createRevision,
+            long modRevision,
+            Bytes value,
+            long lease,
+            @Field(number = 64) Bytes rangeEnd) {
         public static Compare createdAt(Bytes key, long revision) {
-            return new Compare(CompareResult.EQUAL, CompareTarget.CREATE, key, 0, revision, 0, Bytes.EMPTY, 0, Bytes.EMPTY);
+            return new Compare(
+                    CompareResult.EQUAL,
+                    CompareTarget.CREATE,
+                    key,
+                    0,
+                    revision,
+                    0,
+                    Bytes.EMPTY,
+                    0,
+                    Bytes.EMPTY);
         }
 
         public Keys keys() {

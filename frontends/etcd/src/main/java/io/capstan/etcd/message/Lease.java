@@ -12,12 +12,17 @@ public interface Lease {
     record GrantRequest(@Field(name = "TTL") long ttl, @Field(name = "ID") long id) {}
 
     /// The answer to a grant or a renewal.
-    record Granted(@Nullable Header header, @Field(name = "ID") long id, @Field(name = "TTL") long ttl) {}
+    record Granted(
+            @Nullable Header header, @Field(name = "ID") long id, @Field(name = "TTL") long ttl) {}
 
     record TimeToLiveRequest(@Field(name = "ID") long id, boolean keys) {}
 
-    record TimeToLiveResponse(@Nullable Header header, @Field(name = "ID") long id, @Field(name = "TTL") long ttl,
-            @Field(name = "grantedTTL") long grantedTtl, List<Bytes> keys) {}
+    record TimeToLiveResponse(
+            @Nullable Header header,
+            @Field(name = "ID") long id,
+            @Field(name = "TTL") long ttl,
+            @Field(name = "grantedTTL") long grantedTtl,
+            List<Bytes> keys) {}
 
     record LeasesResponse(@Nullable Header header, List<Id> leases) {}
 }

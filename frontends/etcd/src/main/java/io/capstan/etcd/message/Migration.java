@@ -12,6 +12,12 @@ public interface Migration {
     /// @param revision if not 0, the keyspace now equals the source at this revision
     /// @param compacted if not 0, the history begins here
     /// @param last opens the keyspace for clients
-    record ImportRequest(long migration, long step, List<KeyValue> kvs, List<Lease.GrantRequest> leases,
-            long revision, long compacted, boolean last) {}
+    record ImportRequest(
+            long migration,
+            long step,
+            List<KeyValue> kvs,
+            List<Lease.GrantRequest> leases,
+            long revision,
+            long compacted,
+            boolean last) {}
 }

@@ -7,8 +7,8 @@ import io.capstan.serving.json.Json;
 import java.util.Base64;
 import java.util.List;
 
-/// Reads and writes the records of [Schema] in proto3's mapping to JSON: bytes in base64, numbers of
-/// 64 bits as strings, enums by name, and no fields that are zero. Unknown members are skipped.
+/// Reads and writes the records of [Schema] in proto3's mapping to JSON: bytes in base64, numbers
+/// of 64 bits as strings, enums by name, and no fields that are zero. Unknown members are skipped.
 public final class ProtoJson {
     private ProtoJson() {}
 
@@ -18,9 +18,11 @@ public final class ProtoJson {
         for (Slot slot : schema.slots()) {
             Object value = slot.of(message);
             if (value == null || schema.isAbsent(slot, value)) continue;
-            object.put(slot.name(), value instanceof List<?> all
-                    ? Json.of(all.stream().map(each -> write(slot, each)).toList())
-                    : write(slot, value));
+            object.put(
+                    slot.name(),
+                    value instanceof List<?> all
+                            ? Json.of(all.stream().map(each -> write(slot, each)).toList())
+                            : write(slot, value));
         }
         return object;
     }
@@ -60,7 +62,11 @@ public final class ProtoJson {
 
     private static String camelCase(String name) {
         int at = name.indexOf('_');
-        return at < 0 ? name : name.substring(0, at) + Character.toUpperCase(name.charAt(at + 1)) + camelCase(name.substring(at + 2));
+        return at < 0
+                ? name
+                : name.substring(0, at)
+                        + Character.toUpperCase(name.charAt(at + 1))
+                        + camelCase(name.substring(at + 2));
     }
 
     private static Object value(Slot slot, Json json) {
@@ -86,16 +92,20 @@ public final class ProtoJson {
     private static Bytes base64(String text) {
         try {
             if (text.length() % 4 == 0 || text.indexOf('\n') >= 0)
-                return Bytes.wrap(Base64.getDecoder().decode(text.replace("\n", "").replace("\r", "")));
+                return Bytes.wrap(
+                        Base64.getDecoder().decode(text.replace("\n", "").replace("\r", "")));
         } catch (IllegalArgumentException e) {
             throw new MalformedDataException("illegal base64 data");
         }
-        throw new MalformedDataException("illegal base64 data at input byte " + text.length() / 4 * 4);
+        throw new MalformedDataException(
+                "illegal base64 data at input byte " + text.length() / 4 * 4);
     }
 
     private static Object constant(Slot slot, Json json) {
-        if (!(json instanceof Json.Str(String name))) return slot.constant(Long.parseLong(digits(slot, json)));
-        for (Object constant : slot.constants()) if (constant.toString().equals(name)) return constant;
+        if (!(json instanceof Json.Str(String name)))
+            return slot.constant(Long.parseLong(digits(slot, json)));
+        for (Object constant : slot.constants())
+            if (constant.toString().equals(name)) return constant;
         throw new MalformedDataException("unknown value for enum " + slot.type().getSimpleName());
     }
 
@@ -109,14 +119,15 @@ public final class ProtoJson {
     }
 
     private static MalformedDataException mismatch(Json json, String target) {
-        String kind = switch (json) {
-            case Json.Null _ -> "null";
-            case Json.Bool _ -> "bool";
-            case Json.Num _ -> "number";
-            case Json.Str _ -> "string";
-            case Json.Arr _ -> "array";
-            case Json.Obj _ -> "object";
-        };
+        String kind =
+                switch (json) {
+                    case Json.Null _ -> "null";
+                    case Json.Bool _ -> "bool";
+                    case Json.Num _ -> "number";
+                    case Json.Str _ -> "string";
+                    case Json.Arr _ -> "array";
+                    case Json.Obj _ -> "object";
+                };
         return new MalformedDataException("json: cannot unmarshal " + kind + " into " + target);
     }
 }

@@ -10,7 +10,8 @@ public interface Endpoint {
     /// @param path the JSON path after `/v3/`
     <R extends Record> R call(String path, Record request, Class<R> response);
 
-    /// The next message of a watch on all keys; empty if none came within `wait`, or the watch broke.
+    /// The next message of a watch on all keys; empty if none came within `wait`, or the watch
+    /// broke.
     ///
     /// @param firstRevision where the watch begins, if none is open
     Optional<Watch.WatchResponse> nextChanges(long firstRevision, Duration wait);

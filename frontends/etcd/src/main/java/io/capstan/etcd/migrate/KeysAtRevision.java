@@ -26,10 +26,16 @@ final class KeysAtRevision {
     /// Null after the last.
     @Nullable KeyValue next() {
         if (!page.hasNext() && rest != null) {
-            Kv.RangeResponse found = server.call("kv/range", Kv.RangeRequest.of(rest, limit, revision), Kv.RangeResponse.class);
+            Kv.RangeResponse found =
+                    server.call(
+                            "kv/range",
+                            Kv.RangeRequest.of(rest, limit, revision),
+                            Kv.RangeResponse.class);
             page = found.kvs().iterator();
             rest = found.more() ? rest.from(found.kvs().getLast().key().concat(Keys.ZERO)) : null;
-            boolean isSmall = found.kvs().stream().mapToLong(kv -> kv.value().length()).sum() < SMALL_PAGE_BYTES;
+            boolean isSmall =
+                    found.kvs().stream().mapToLong(kv -> kv.value().length()).sum()
+                            < SMALL_PAGE_BYTES;
             limit = Math.clamp(isSmall ? limit * 2L : limit / 2, 1, MAX_PAGE_KEYS);
         }
         return page.hasNext() ? page.next() : null;

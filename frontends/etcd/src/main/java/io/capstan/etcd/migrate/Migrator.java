@@ -59,9 +59,20 @@ public final class Migrator {
             long keys = compare(used);
             if (revisionOf(source) == copied) {
                 used.removeAll(leases.keySet());
-                if (!used.isEmpty()) throw new MigrationFailure("the source has keys of the lease " + Long.toHexString(used.iterator().next()) + ", which it does not list; delete them there");
+                if (!used.isEmpty())
+                    throw new MigrationFailure(
+                            "the source has keys of the lease "
+                                    + Long.toHexString(used.iterator().next())
+                                    + ", which it does not list; delete them there");
                 finish(List.copyOf(leases.values()));
-                report.accept("equal at revision " + copied + ": " + keys + " keys, " + leases.size() + " leases");
+                report.accept(
+                        "equal at revision "
+                                + copied
+                                + ": "
+                                + keys
+                                + " keys, "
+                                + leases.size()
+                                + " leases");
                 return;
             }
             follow(idle, false);
@@ -69,7 +80,12 @@ public final class Migrator {
     }
 
     private static long revisionOf(Endpoint server) {
-        return Header.revisionOf(server.call("kv/range", Kv.RangeRequest.count(Keys.only(Keys.ZERO), 0), Kv.RangeResponse.class).header());
+        return Header.revisionOf(
+                server.call(
+                                "kv/range",
+                                Kv.RangeRequest.count(Keys.only(Keys.ZERO), 0),
+                                Kv.RangeResponse.class)
+                        .header());
     }
 
     private long copyKeys() {
@@ -85,11 +101,15 @@ public final class Migrator {
         long first = isFirst ? copied : 0;
         long changes = 0;
         while (true) {
-            Optional<Watch.WatchResponse> message = source.nextChanges(first > 0 ? first : copied + 1, idle);
+            Optional<Watch.WatchResponse> message =
+                    source.nextChanges(first > 0 ? first : copied + 1, idle);
             if (message.isPresent() && message.get().canceled())
-                throw new MigrationFailure(message.get().compactRevision() > 0
-                        ? "the source has compacted revision " + copied + " meanwhile; pause its compactions, and migrate again"
-                        : "the source refuses the watch: " + message.get().cancelReason());
+                throw new MigrationFailure(
+                        message.get().compactRevision() > 0
+                                ? "the source has compacted revision "
+                                        + copied
+                                        + " meanwhile; pause its compactions, and migrate again"
+                                : "the source refuses the watch: " + message.get().cancelReason());
             if (message.isPresent() && message.get().events().isEmpty()) continue;
             if (message.isEmpty() && revisionOf(source) > copied) continue;
             changes += message.map(this::addChanges).orElse(0L);
@@ -114,7 +134,12 @@ public final class Migrator {
 
     /// A transaction can delete a key and put it again.
     private boolean isCopied(Bytes key) {
-        return source.call("kv/range", Kv.RangeRequest.count(Keys.only(key), copied), Kv.RangeResponse.class).count() > 0;
+        return source.call(
+                                "kv/range",
+                                Kv.RangeRequest.count(Keys.only(key), copied),
+                                Kv.RangeResponse.class)
+                        .count()
+                > 0;
     }
 
     private void add(KeyValue kv) {
@@ -123,16 +148,28 @@ public final class Migrator {
         if (unsentBytes > STEP_BYTES) send(List.of(), 0, 0, false);
     }
 
-    private void send(List<Lease.GrantRequest> leases, long revision, long compacted, boolean isLast) {
-        target.call("capstan/import", new Migration.ImportRequest(id, ++step, unsent, leases, revision, compacted, isLast), Header.Only.class);
+    private void send(
+            List<Lease.GrantRequest> leases, long revision, long compacted, boolean isLast) {
+        target.call(
+                "capstan/import",
+                new Migration.ImportRequest(
+                        id, ++step, unsent, leases, revision, compacted, isLast),
+                Header.Only.class);
         unsent.clear();
         unsentBytes = 0;
     }
 
     private Map<Long, Lease.GrantRequest> leases() {
         Map<Long, Lease.GrantRequest> leases = new TreeMap<>();
-        for (Lease.Id lease : source.call("lease/leases", new Header.Empty(), Lease.LeasesResponse.class).leases()) {
-            long ttl = source.call("lease/timetolive", new Lease.TimeToLiveRequest(lease.id(), false), Lease.TimeToLiveResponse.class).grantedTtl();
+        for (Lease.Id lease :
+                source.call("lease/leases", new Header.Empty(), Lease.LeasesResponse.class)
+                        .leases()) {
+            long ttl =
+                    source.call(
+                                    "lease/timetolive",
+                                    new Lease.TimeToLiveRequest(lease.id(), false),
+                                    Lease.TimeToLiveResponse.class)
+                            .grantedTtl();
             if (ttl > 0) leases.put(lease.id(), new Lease.GrantRequest(ttl, lease.id()));
         }
         return leases;
@@ -146,14 +183,22 @@ public final class Migrator {
             KeyValue their = theirs.next();
             KeyValue our = ours.next();
             if (!Objects.equals(their, our))
-                throw new MigrationFailure("the two differ at revision " + copied + ": the source has " + their + ", the copy " + our + "; migrate again");
+                throw new MigrationFailure(
+                        "the two differ at revision "
+                                + copied
+                                + ": the source has "
+                                + their
+                                + ", the copy "
+                                + our
+                                + "; migrate again");
             if (their == null) return count;
             if (their.lease() != 0) used.add(their.lease());
         }
     }
 
     private void finish(List<Lease.GrantRequest> leases) {
-        for (int from = 0; from < leases.size(); from += STEP_LEASES) send(leases.subList(from, Math.min(leases.size(), from + STEP_LEASES)), 0, 0, false);
+        for (int from = 0; from < leases.size(); from += STEP_LEASES)
+            send(leases.subList(from, Math.min(leases.size(), from + STEP_LEASES)), 0, 0, false);
         send(List.of(), 0, 0, true);
     }
 }

@@ -42,7 +42,13 @@ final class Candidate {
     private final List<Watcher> watching = new ArrayList<>();
 
     /// @param won gets the key and the current revision
-    Candidate(Call call, Keyspace keyspace, Watchers watchers, Bytes prefix, long lease, ObjLongConsumer<KeyValue> won) {
+    Candidate(
+            Call call,
+            Keyspace keyspace,
+            Watchers watchers,
+            Bytes prefix,
+            long lease,
+            ObjLongConsumer<KeyValue> won) {
         this.call = call;
         this.keyspace = keyspace;
         this.watchers = watchers;
@@ -61,21 +67,46 @@ final class Candidate {
     void enter(Bytes value) {
         Kv.PutRequest put = Kv.PutRequest.of(key, value, lease);
         RequestChecks.put(put);
-        Compare isSame = new Compare(Kv.CompareResult.EQUAL, Kv.CompareTarget.VALUE, key, 0, 0, 0, value, 0, Bytes.EMPTY);
+        Compare isSame =
+                new Compare(
+                        Kv.CompareResult.EQUAL,
+                        Kv.CompareTarget.VALUE,
+                        key,
+                        0,
+                        0,
+                        0,
+                        value,
+                        0,
+                        Bytes.EMPTY);
         List<RequestOp> proclaim = List.of(RequestOp.of(put));
-        TxnRequest request = new TxnRequest(List.of(), List.of(
-                RequestOp.of(new TxnRequest(List.of(isSame), List.of(), proclaim)),
-                RequestOp.of(RangeRequest.of(Keys.only(key), 0, 0)),
-                RequestOp.of(RangeRequest.byCreation(Keys.withPrefix(prefix), Kv.SortOrder.ASCEND, 0))), List.of());
-        keyspace.run(call, Step.TXN, request, answer -> {
-            if (answer.isDone()) entered(answer.as(TxnResponse.class), answer.revision());
-            else call.close(answer.status().is(EtcdError.LEASE_NOT_FOUND) ? new Status(Status.UNKNOWN, answer.status().message()) : answer.status());
-        });
+        TxnRequest request =
+                new TxnRequest(
+                        List.of(),
+                        List.of(
+                                RequestOp.of(new TxnRequest(List.of(isSame), List.of(), proclaim)),
+                                RequestOp.of(RangeRequest.of(Keys.only(key), 0, 0)),
+                                RequestOp.of(
+                                        RangeRequest.byCreation(
+                                                Keys.withPrefix(prefix), Kv.SortOrder.ASCEND, 0))),
+                        List.of());
+        keyspace.run(
+                call,
+                Step.TXN,
+                request,
+                answer -> {
+                    if (answer.isDone()) entered(answer.as(TxnResponse.class), answer.revision());
+                    else
+                        call.close(
+                                answer.status().is(EtcdError.LEASE_NOT_FOUND)
+                                        ? new Status(Status.UNKNOWN, answer.status().message())
+                                        : answer.status());
+                });
     }
 
     private void entered(TxnResponse response, long revision) {
         KeyValue own = found(response, 1).getFirst();
-        boolean wasPut = !Objects.requireNonNull(response.responses().getFirst().responseTxn()).succeeded();
+        boolean wasPut =
+                !Objects.requireNonNull(response.responses().getFirst().responseTxn()).succeeded();
         if (wasPut && own.version() == 1) call.onClose(() -> leaveIfAbandoned(own));
         if (found(response, 2).getFirst().key().equals(key)) won.accept(own, revision);
         else look(own);
@@ -87,12 +118,24 @@ final class Candidate {
 
     private void look(KeyValue own) {
         if (call.isClosed()) return;
-        RangeRequest ahead = RangeRequest.byCreation(Keys.withPrefix(prefix), Kv.SortOrder.DESCEND, own.createRevision() - 1);
-        TxnRequest request = new TxnRequest(List.of(Compare.createdAt(key, own.createRevision())), List.of(RequestOp.of(ahead)), List.of());
-        keyspace.run(call, Step.READING_TXN, request, answer -> {
-            if (answer.isDone()) call.attempt(() -> looked(own, answer.as(TxnResponse.class), answer.revision()));
-            else keyspace.node().loop().schedule(Duration.ofMillis(100), () -> look(own));
-        });
+        RangeRequest ahead =
+                RangeRequest.byCreation(
+                        Keys.withPrefix(prefix), Kv.SortOrder.DESCEND, own.createRevision() - 1);
+        TxnRequest request =
+                new TxnRequest(
+                        List.of(Compare.createdAt(key, own.createRevision())),
+                        List.of(RequestOp.of(ahead)),
+                        List.of());
+        keyspace.run(
+                call,
+                Step.READING_TXN,
+                request,
+                answer -> {
+                    if (answer.isDone())
+                        call.attempt(
+                                () -> looked(own, answer.as(TxnResponse.class), answer.revision()));
+                    else keyspace.node().loop().schedule(Duration.ofMillis(100), () -> look(own));
+                });
     }
 
     private void looked(KeyValue own, TxnResponse response, long revision) {
@@ -102,7 +145,8 @@ final class Candidate {
             won.accept(own, revision);
             return;
         }
-        for (Bytes each : List.of(ahead.getFirst().key(), key)) watching.add(untilDeleted(each, revision + 1, own));
+        for (Bytes each : List.of(ahead.getFirst().key(), key))
+            watching.add(untilDeleted(each, revision + 1, own));
         watching.forEach(watchers::add);
     }
 
@@ -122,11 +166,13 @@ final class Candidate {
 
     /// Not at once, because the watcher may be running inside [Watchers#add].
     private void lookAgain(KeyValue own) {
-        keyspace.node().loop().execute(() -> {
-            if (watching.isEmpty()) return;
-            stopWatching();
-            look(own);
-        });
+        keyspace.node()
+                .loop()
+                .execute(() -> {
+                    if (watching.isEmpty()) return;
+                    stopWatching();
+                    look(own);
+                });
     }
 
     private void stopWatching() {
@@ -139,12 +185,19 @@ final class Candidate {
     }
 
     private void leave(Bytes removal) {
-        keyspace.run(keyspace.node().cluster(), Step.TXN, removal, answer -> {
-            if (answer.kind() == Answer.Kind.BUSY) leave(removal);
-        });
+        keyspace.run(
+                keyspace.node().cluster(),
+                Step.TXN,
+                removal,
+                answer -> {
+                    if (answer.kind() == Answer.Kind.BUSY) leave(removal);
+                });
     }
 
     static TxnRequest removal(Bytes key, long createRevision) {
-        return new TxnRequest(List.of(Compare.createdAt(key, createRevision)), List.of(RequestOp.of(Kv.DeleteRangeRequest.of(Keys.only(key)))), List.of());
+        return new TxnRequest(
+                List.of(Compare.createdAt(key, createRevision)),
+                List.of(RequestOp.of(Kv.DeleteRangeRequest.of(Keys.only(key)))),
+                List.of());
     }
 }

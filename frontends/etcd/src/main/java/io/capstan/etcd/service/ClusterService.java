@@ -46,10 +46,18 @@ record ClusterService(Keyspace keyspace, Access access) {
         String scheme = keyspace.node().users().isSecure() ? "https://" : "http://";
         List<Cluster.Member> members = new ArrayList<>();
         for (ClusterNode node : keyspace.node().view().nodes()) {
-            List<String> urls = node.address(GatewayKind.ETCD).map(scheme::concat).stream().toList();
-            if (urls.isEmpty() && node.id().equals(keyspace.node().view().self())) urls = List.of(scheme + call.exchange().client().localAddress());
+            List<String> urls =
+                    node.address(GatewayKind.ETCD).map(scheme::concat).stream().toList();
+            if (urls.isEmpty() && node.id().equals(keyspace.node().view().self()))
+                urls = List.of(scheme + call.exchange().client().localAddress());
             if (!urls.isEmpty() || shard.flatMap(each -> each.replicaOn(node.id())).isPresent())
-                members.add(new Cluster.Member(node.id().value(), node.name(), List.of(scheme + node.peerAddress()), urls, false));
+                members.add(
+                        new Cluster.Member(
+                                node.id().value(),
+                                node.name(),
+                                List.of(scheme + node.peerAddress()),
+                                urls,
+                                false));
         }
         return members;
     }
@@ -60,7 +68,8 @@ record ClusterService(Keyspace keyspace, Access access) {
 
     void changeMember(Call call, Cluster.MemberRequest request, Bytes encoded) {
         requireMember(call, request.id());
-        throw unimplemented("members are changed with `capstan node remove` and `capstan node replace`");
+        throw unimplemented(
+                "members are changed with `capstan node remove` and `capstan node replace`");
     }
 
     void promoteMember(Call call, Cluster.MemberRequest request, Bytes encoded) {
@@ -69,7 +78,8 @@ record ClusterService(Keyspace keyspace, Access access) {
     }
 
     private void requireMember(Call call, long id) {
-        if (members(call).stream().noneMatch(member -> member.id() == id)) throw EtcdError.MEMBER_NOT_FOUND.exception();
+        if (members(call).stream().noneMatch(member -> member.id() == id))
+            throw EtcdError.MEMBER_NOT_FOUND.exception();
     }
 
     void snapshot(Call call, Header.Empty request, Bytes encoded) {
@@ -81,16 +91,34 @@ record ClusterService(Keyspace keyspace, Access access) {
     }
 
     void status(Call call, Header.Empty request, Bytes encoded) {
-        Consumer<Answer> reply = call.then(answer -> {
-            Answer.Summary summary = answer.as(Answer.Summary.class);
-            long leader = keyspace.leader().map(NodeId::value).orElse(0L);
-            List<String> errors = new ArrayList<>();
-            if (leader == 0) errors.add(EtcdError.NO_LEADER.status().message());
-            for (Cluster.Alarm alarm : summary.alarms()) errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.alarm() + " ");
-            long index = keyspace.seenIndex();
-            long bytes = summary.bytes() + 4096; // clients take a size of 0 for an error
-            call.reply(answer.revision(), new Cluster.StatusResponse(null, VERSION, bytes, leader, index, keyspace.term(), index, errors, bytes));
-        });
+        Consumer<Answer> reply =
+                call.then(answer -> {
+                    Answer.Summary summary = answer.as(Answer.Summary.class);
+                    long leader = keyspace.leader().map(NodeId::value).orElse(0L);
+                    List<String> errors = new ArrayList<>();
+                    if (leader == 0) errors.add(EtcdError.NO_LEADER.status().message());
+                    for (Cluster.Alarm alarm : summary.alarms())
+                        errors.add(
+                                "memberID:"
+                                        + Long.toUnsignedString(alarm.memberId())
+                                        + " alarm:"
+                                        + alarm.alarm()
+                                        + " ");
+                    long index = keyspace.seenIndex();
+                    long bytes = summary.bytes() + 4096; // clients take a size of 0 for an error
+                    call.reply(
+                            answer.revision(),
+                            new Cluster.StatusResponse(
+                                    null,
+                                    VERSION,
+                                    bytes,
+                                    leader,
+                                    index,
+                                    keyspace.term(),
+                                    index,
+                                    errors,
+                                    bytes));
+                });
         keyspace.readNearby(keyspace.node().cluster(call.user()), Step.SUMMARY, Bytes.EMPTY, reply);
     }
 
@@ -100,24 +128,44 @@ record ClusterService(Keyspace keyspace, Access access) {
             keyspace.run(call, Step.ALARM, request, call::reply);
             return;
         }
-        keyspace.run(call, Step.SUMMARY, Bytes.EMPTY, call.then(answer -> {
-            List<Cluster.Alarm> alarms = answer.as(Answer.Summary.class).alarms().stream()
-                    .filter(alarm -> request.alarm() == Cluster.AlarmType.NONE || alarm.alarm() == request.alarm()).toList();
-            call.reply(answer.revision(), new Cluster.AlarmResponse(null, alarms));
-        }));
+        keyspace.run(
+                call,
+                Step.SUMMARY,
+                Bytes.EMPTY,
+                call.then(answer -> {
+                    List<Cluster.Alarm> alarms =
+                            answer.as(Answer.Summary.class).alarms().stream()
+                                    .filter(alarm ->
+                                            request.alarm() == Cluster.AlarmType.NONE
+                                                    || alarm.alarm() == request.alarm())
+                                    .toList();
+                    call.reply(answer.revision(), new Cluster.AlarmResponse(null, alarms));
+                }));
     }
 
     /// Nothing needs it. It only waits until compacted history is gone.
     void defragment(Call call, Header.Empty request, Bytes encoded) {
         access.requireAdministrator(call);
-        keyspace.run(call, Step.RELEASE, new Kv.CompactionRequest(Long.MAX_VALUE, true), call.then(_ -> call.reply(0)));
+        keyspace.run(
+                call,
+                Step.RELEASE,
+                new Kv.CompactionRequest(Long.MAX_VALUE, true),
+                call.then(_ -> call.reply(0)));
     }
 
     /// Each node asks its own replica, so that equal hashes mean something.
     void hash(Call call, Cluster.HashRequest request, Bytes encoded) {
         access.requireAdministrator(call);
-        keyspace.run(call, Step.SUMMARY, Bytes.EMPTY, call.then(_ ->
-                keyspace.readNearby(keyspace.node().cluster(call.user()), Step.HASH, Protobuf.encode(request), call::reply)));
+        keyspace.run(
+                call,
+                Step.SUMMARY,
+                Bytes.EMPTY,
+                call.then(_ ->
+                        keyspace.readNearby(
+                                keyspace.node().cluster(call.user()),
+                                Step.HASH,
+                                Protobuf.encode(request),
+                                call::reply)));
     }
 
     void moveLeader(Call call, Cluster.MoveLeaderRequest request, Bytes encoded) {
@@ -129,13 +177,30 @@ record ClusterService(Keyspace keyspace, Access access) {
             return;
         }
         ShardDescriptor shard = keyspace.shard().orElseThrow();
-        ReplicaId target = shard.members().stream().filter(member -> member.node().value() == request.targetId())
-                .map(member -> member.replica()).filter(shard.configuration()::isVoter).findFirst().orElseThrow(EtcdError.BAD_TRANSFEREE::exception);
-        ClientRequest transfer = new ClientRequest(shard.table(), shard.shard(), List.of(Consistency.LINEARIZABLE), new AdminOperation.TransferLeadership(target), TraceContext.NONE, Duration.ofSeconds(7));
-        keyspace.node().cluster().submit(transfer, outcome -> {
-            if (outcome instanceof Outcome.Done) keyspace.run(call, Step.CONTINUE, Bytes.EMPTY, _ -> call.reply(0));
-            else call.close(Keyspace.statusOf(outcome));
-        });
+        ReplicaId target =
+                shard.members().stream()
+                        .filter(member -> member.node().value() == request.targetId())
+                        .map(member -> member.replica())
+                        .filter(shard.configuration()::isVoter)
+                        .findFirst()
+                        .orElseThrow(EtcdError.BAD_TRANSFEREE::exception);
+        ClientRequest transfer =
+                new ClientRequest(
+                        shard.table(),
+                        shard.shard(),
+                        List.of(Consistency.LINEARIZABLE),
+                        new AdminOperation.TransferLeadership(target),
+                        TraceContext.NONE,
+                        Duration.ofSeconds(7));
+        keyspace.node()
+                .cluster()
+                .submit(
+                        transfer,
+                        outcome -> {
+                            if (outcome instanceof Outcome.Done)
+                                keyspace.run(call, Step.CONTINUE, Bytes.EMPTY, _ -> call.reply(0));
+                            else call.close(Keyspace.statusOf(outcome));
+                        });
     }
 
     void load(Call call, Migration.ImportRequest request, Bytes encoded) {

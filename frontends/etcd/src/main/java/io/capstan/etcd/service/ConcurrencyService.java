@@ -22,7 +22,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The services `Lock` and `Election`; see [Candidate].
-record ConcurrencyService(Keyspace keyspace, Watchers watchers, Access access, LeaseService leases) {
+record ConcurrencyService(
+        Keyspace keyspace, Watchers watchers, Access access, LeaseService leases) {
     /// The lease of a candidate that names none. Nobody renews it.
     private static final long OWN_LEASE_SECONDS = 60;
 
@@ -31,27 +32,62 @@ record ConcurrencyService(Keyspace keyspace, Watchers watchers, Access access, L
     }
 
     void lock(Call call, Concurrency.LockRequest request, Bytes encoded) {
-        compete(call, request.name(), request.lease(), Bytes.EMPTY, (own, revision) -> call.reply(revision, new Concurrency.LockResponse(null, own.key())));
+        compete(
+                call,
+                request.name(),
+                request.lease(),
+                Bytes.EMPTY,
+                (own, revision) ->
+                        call.reply(revision, new Concurrency.LockResponse(null, own.key())));
     }
 
     void unlock(Call call, Concurrency.UnlockRequest request, Bytes encoded) {
         RequestChecks.key(request.key());
         access.require(call, Privilege.WRITE, Keys.only(request.key()));
-        keyspace.run(call, Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(request.key())), call.then(answer -> call.reply(answer.revision())));
+        keyspace.run(
+                call,
+                Step.DELETE,
+                Kv.DeleteRangeRequest.of(Keys.only(request.key())),
+                call.then(answer -> call.reply(answer.revision())));
     }
 
     void campaign(Call call, Concurrency.CampaignRequest request, Bytes encoded) {
         RequestChecks.size(encoded);
-        compete(call, request.name(), request.lease(), request.value(), (own, revision) ->
-                call.reply(revision, new Concurrency.CampaignResponse(null, new LeaderKey(request.name(), own.key(), own.createRevision(), own.lease()))));
+        compete(
+                call,
+                request.name(),
+                request.lease(),
+                request.value(),
+                (own, revision) ->
+                        call.reply(
+                                revision,
+                                new Concurrency.CampaignResponse(
+                                        null,
+                                        new LeaderKey(
+                                                request.name(),
+                                                own.key(),
+                                                own.createRevision(),
+                                                own.lease()))));
     }
 
-    private void compete(Call call, Bytes name, long lease, Bytes value, ObjLongConsumer<KeyValue> won) {
+    private void compete(
+            Call call, Bytes name, long lease, Bytes value, ObjLongConsumer<KeyValue> won) {
         access.require(call, Privilege.READ, Keys.withPrefix(prefix(name)));
         access.require(call, Privilege.WRITE, Keys.only(Candidate.keyOf(prefix(name), lease)));
         if (lease == 0)
-            keyspace.run(call, Step.GRANT, new Lease.GrantRequest(OWN_LEASE_SECONDS, 0), call.then(answer -> compete(call, name, answer.as(Lease.Granted.class).id(), value, won)));
-        else leases.authorize(call, List.of(lease), () -> new Candidate(call, keyspace, watchers, prefix(name), lease, won).enter(value));
+            keyspace.run(
+                    call,
+                    Step.GRANT,
+                    new Lease.GrantRequest(OWN_LEASE_SECONDS, 0),
+                    call.then(answer ->
+                            compete(call, name, answer.as(Lease.Granted.class).id(), value, won)));
+        else
+            leases.authorize(
+                    call,
+                    List.of(lease),
+                    () ->
+                            new Candidate(call, keyspace, watchers, prefix(name), lease, won)
+                                    .enter(value));
     }
 
     void proclaim(Call call, Concurrency.ProclaimRequest request, Bytes encoded) {
@@ -59,16 +95,33 @@ record ConcurrencyService(Keyspace keyspace, Watchers watchers, Access access, L
         LeaderKey leader = authorized(call, request.leader());
         Kv.PutRequest put = Kv.PutRequest.of(leader.key(), request.value(), leader.lease());
         RequestChecks.put(put);
-        Kv.TxnRequest guarded = new Kv.TxnRequest(List.of(Kv.Compare.createdAt(leader.key(), leader.rev())), List.of(Kv.RequestOp.of(put)), List.of());
-        leases.authorize(call, List.of(leader.lease()), () -> keyspace.run(call, Step.TXN, guarded, call.then(answer -> {
-            if (!answer.as(Kv.TxnResponse.class).succeeded()) throw EtcdError.ELECTION_NOT_LEADER.exception();
-            call.reply(answer.revision());
-        })));
+        Kv.TxnRequest guarded =
+                new Kv.TxnRequest(
+                        List.of(Kv.Compare.createdAt(leader.key(), leader.rev())),
+                        List.of(Kv.RequestOp.of(put)),
+                        List.of());
+        leases.authorize(
+                call,
+                List.of(leader.lease()),
+                () ->
+                        keyspace.run(
+                                call,
+                                Step.TXN,
+                                guarded,
+                                call.then(answer -> {
+                                    if (!answer.as(Kv.TxnResponse.class).succeeded())
+                                        throw EtcdError.ELECTION_NOT_LEADER.exception();
+                                    call.reply(answer.revision());
+                                })));
     }
 
     void resign(Call call, Concurrency.ResignRequest request, Bytes encoded) {
         LeaderKey leader = authorized(call, request.leader());
-        keyspace.run(call, Step.TXN, Candidate.removal(leader.key(), leader.rev()), call.then(answer -> call.reply(answer.revision())));
+        keyspace.run(
+                call,
+                Step.TXN,
+                Candidate.removal(leader.key(), leader.rev()),
+                call.then(answer -> call.reply(answer.revision())));
     }
 
     private LeaderKey authorized(Call call, @Nullable LeaderKey leader) {
@@ -80,18 +133,27 @@ record ConcurrencyService(Keyspace keyspace, Watchers watchers, Access access, L
     }
 
     void leader(Call call, Concurrency.LeaderRequest request, Bytes encoded) {
-        readLeader(call, Keys.withPrefix(prefix(request.name())), (leader, revision) -> {
-            if (leader.isEmpty()) throw EtcdError.ELECTION_NO_LEADER.exception();
-            call.reply(revision, new Concurrency.LeaderResponse(null, leader.get()));
-        });
+        readLeader(
+                call,
+                Keys.withPrefix(prefix(request.name())),
+                (leader, revision) -> {
+                    if (leader.isEmpty()) throw EtcdError.ELECTION_NO_LEADER.exception();
+                    call.reply(revision, new Concurrency.LeaderResponse(null, leader.get()));
+                });
     }
 
     private void readLeader(Call call, Keys candidates, ObjLongConsumer<Optional<KeyValue>> then) {
         access.require(call, Privilege.READ, candidates);
-        keyspace.run(call, Step.RANGE, Kv.RangeRequest.byCreation(candidates, Kv.SortOrder.ASCEND, 0), call.then(answer -> {
-            if (!answer.isDone()) throw EtcdError.ANSWER_TOO_LARGE.exception();
-            then.accept(answer.as(Kv.RangeResponse.class).kvs().stream().findFirst(), answer.revision());
-        }));
+        keyspace.run(
+                call,
+                Step.RANGE,
+                Kv.RangeRequest.byCreation(candidates, Kv.SortOrder.ASCEND, 0),
+                call.then(answer -> {
+                    if (!answer.isDone()) throw EtcdError.ANSWER_TOO_LARGE.exception();
+                    then.accept(
+                            answer.as(Kv.RangeResponse.class).kvs().stream().findFirst(),
+                            answer.revision());
+                }));
     }
 
     void observe(Call call, Concurrency.LeaderRequest request, Bytes encoded) {
@@ -121,22 +183,24 @@ record ConcurrencyService(Keyspace keyspace, Watchers watchers, Access access, L
         private void watch(Optional<KeyValue> found, long readAt) {
             if (found.isEmpty()) leader = null;
             else if (!found.get().equals(leader)) announce(found.get(), readAt);
-            watcher = new Watcher(candidates, readAt + 1) {
-                @Override
-                protected boolean isWritable() {
-                    return call.isWritable();
-                }
+            watcher =
+                    new Watcher(candidates, readAt + 1) {
+                        @Override
+                        protected boolean isWritable() {
+                            return call.isWritable();
+                        }
 
-                @Override
-                protected void changed(List<EncodedEvent> events, long revision) {
-                    for (EncodedEvent event : events) if (equals(watcher)) apply(event.kv());
-                }
+                        @Override
+                        protected void changed(List<EncodedEvent> events, long revision) {
+                            for (EncodedEvent event : events)
+                                if (equals(watcher)) apply(event.kv());
+                        }
 
-                @Override
-                protected void compacted(long revision) {
-                    read();
-                }
-            };
+                        @Override
+                        protected void compacted(long revision) {
+                            read();
+                        }
+                    };
             watchers.add(watcher);
         }
 

@@ -32,63 +32,125 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
     void range(Call call, RangeRequest request, Bytes encoded) {
         RequestChecks.range(request);
         access.require(call, Privilege.READ, request.keys());
-        read(call, Step.RANGE, encoded, request.serializable(), call.then(answer -> {
-            if (answer.isDone()) {
-                call.reply(answer);
-                return;
-            }
-            long revision = request.revision() > 0 ? request.revision() : answer.revision();
-            collect(call, request, request.keys(), revision, new Selection(request), all -> call.reply(answer.revision(), all), status -> {
-                if (status.is(EtcdError.COMPACTED) && request.revision() <= 0) call.attempt(() -> range(call, request, encoded));
-                else call.close(status);
-            });
-        }));
+        read(
+                call,
+                Step.RANGE,
+                encoded,
+                request.serializable(),
+                call.then(answer -> {
+                    if (answer.isDone()) {
+                        call.reply(answer);
+                        return;
+                    }
+                    long revision = request.revision() > 0 ? request.revision() : answer.revision();
+                    collect(
+                            call,
+                            request,
+                            request.keys(),
+                            revision,
+                            new Selection(request),
+                            all -> call.reply(answer.revision(), all),
+                            status -> {
+                                if (status.is(EtcdError.COMPACTED) && request.revision() <= 0)
+                                    call.attempt(() -> range(call, request, encoded));
+                                else call.close(status);
+                            });
+                }));
     }
 
-    private void read(Call call, Step step, Bytes request, boolean isSerializable, Consumer<Answer> then) {
-        if (isSerializable) keyspace.readNearby(keyspace.node().cluster(call.user()), step, request, then);
+    private void read(
+            Call call, Step step, Bytes request, boolean isSerializable, Consumer<Answer> then) {
+        if (isSerializable)
+            keyspace.readNearby(keyspace.node().cluster(call.user()), step, request, then);
         else keyspace.run(call, step, request, then);
     }
 
     /// Reads the rest of a range in pages, all at one revision.
-    private void collect(Call call, RangeRequest request, Keys rest, long revision, Selection selection, Consumer<RangeResponse> then, Consumer<Status> failed) {
-        RangeRequest page = selection.needsValues() ? RangeRequest.of(rest, 0, revision) : RangeRequest.count(rest, revision);
-        keyspace.run(call, Step.PAGE, page, answer -> {
-            if (!answer.isDone()) {
-                failed.accept(answer.status());
-                return;
-            }
-            RangeResponse found = answer.as(RangeResponse.class);
-            for (KeyValue kv : found.kvs()) if (selection.counts(kv)) selection.add(kv);
-            if (selection.bytes() > MAX_ANSWER_BYTES) failed.accept(EtcdError.ANSWER_TOO_LARGE.status());
-            else if (!found.more() || rest.isSingle()) then.accept(selection.response(null));
-            else if (!call.isClosed()) collect(call, request, rest.from(found.kvs().getLast().key().concat(Keys.ZERO)), revision, selection, then, failed);
-        });
+    private void collect(
+            Call call,
+            RangeRequest request,
+            Keys rest,
+            long revision,
+            Selection selection,
+            Consumer<RangeResponse> then,
+            Consumer<Status> failed) {
+        RangeRequest page =
+                selection.needsValues()
+                        ? RangeRequest.of(rest, 0, revision)
+                        : RangeRequest.count(rest, revision);
+        keyspace.run(
+                call,
+                Step.PAGE,
+                page,
+                answer -> {
+                    if (!answer.isDone()) {
+                        failed.accept(answer.status());
+                        return;
+                    }
+                    RangeResponse found = answer.as(RangeResponse.class);
+                    for (KeyValue kv : found.kvs()) if (selection.counts(kv)) selection.add(kv);
+                    if (selection.bytes() > MAX_ANSWER_BYTES)
+                        failed.accept(EtcdError.ANSWER_TOO_LARGE.status());
+                    else if (!found.more() || rest.isSingle())
+                        then.accept(selection.response(null));
+                    else if (!call.isClosed())
+                        collect(
+                                call,
+                                request,
+                                rest.from(found.kvs().getLast().key().concat(Keys.ZERO)),
+                                revision,
+                                selection,
+                                then,
+                                failed);
+                });
     }
 
     void put(Call call, PutRequest request, Bytes encoded) {
         RequestChecks.put(request);
         RequestChecks.size(encoded);
         authorize(call, request);
-        leases.authorize(call, List.of(request.lease()), () -> keyspace.run(call, Step.PUT, encoded, call::reply));
+        leases.authorize(
+                call,
+                List.of(request.lease()),
+                () -> keyspace.run(call, Step.PUT, encoded, call::reply));
     }
 
     void deleteRange(Call call, DeleteRangeRequest request, Bytes encoded) {
         RequestChecks.key(request.key());
         RequestChecks.size(encoded);
         authorize(call, request);
-        keyspace.run(call, Step.DELETE, encoded, answer -> {
-            if (answer.kind() == Answer.Kind.OPENED) finishDeletion(call, request, answer);
-            else call.reply(answer);
-        });
+        keyspace.run(
+                call,
+                Step.DELETE,
+                encoded,
+                answer -> {
+                    if (answer.kind() == Answer.Kind.OPENED) finishDeletion(call, request, answer);
+                    else call.reply(answer);
+                });
     }
 
     /// What it deletes is what existed at the revision before it.
     private void finishDeletion(Call call, DeleteRangeRequest request, Answer opened) {
         long before = opened.revision();
-        RangeRequest deleted = request.prevKv() ? RangeRequest.of(request.keys(), 0, before) : RangeRequest.count(request.keys(), before);
-        collect(call, deleted, request.keys(), before, new Selection(deleted),
-                found -> keyspace.complete(call, opened, () -> call.reply(found.count() > 0 ? before + 1 : before, new Kv.DeleteRangeResponse(null, found.count(), found.kvs()))),
+        RangeRequest deleted =
+                request.prevKv()
+                        ? RangeRequest.of(request.keys(), 0, before)
+                        : RangeRequest.count(request.keys(), before);
+        collect(
+                call,
+                deleted,
+                request.keys(),
+                before,
+                new Selection(deleted),
+                found ->
+                        keyspace.complete(
+                                call,
+                                opened,
+                                () ->
+                                        call.reply(
+                                                found.count() > 0 ? before + 1 : before,
+                                                new Kv.DeleteRangeResponse(
+                                                        null, found.count(), found.kvs()))),
                 _ -> call.close(EtcdError.TIMEOUT.status()));
     }
 
@@ -98,16 +160,23 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
         if (!access.isUnrestricted(call)) authorize(call, request, leaseIds);
         List<RequestOp> all = request.bothBranches();
         if (all.stream().allMatch(op -> op.request() instanceof RangeRequest)) {
-            boolean isSerializable = !all.isEmpty() && all.stream().allMatch(op -> op.request() instanceof RangeRequest range && range.serializable());
+            boolean isSerializable =
+                    !all.isEmpty()
+                            && all.stream()
+                                    .allMatch(op ->
+                                            op.request() instanceof RangeRequest range
+                                                    && range.serializable());
             read(call, Step.READING_TXN, encoded, isSerializable, call::reply);
         } else {
             RequestChecks.size(encoded);
-            leases.authorize(call, leaseIds, () -> keyspace.run(call, Step.TXN, encoded, call::reply));
+            leases.authorize(
+                    call, leaseIds, () -> keyspace.run(call, Step.TXN, encoded, call::reply));
         }
     }
 
     private void authorize(Call call, TxnRequest request, List<Long> leaseIds) {
-        for (Kv.Compare compare : request.compare()) access.require(call, Privilege.READ, compare.keys());
+        for (Kv.Compare compare : request.compare())
+            access.require(call, Privilege.READ, compare.keys());
         for (RequestOp op : request.bothBranches())
             switch (Objects.requireNonNull(op.request())) {
                 case RangeRequest range -> access.require(call, Privilege.READ, range.keys());

@@ -37,14 +37,19 @@ record LeaseService(Keyspace keyspace, Access access) {
             then.run();
             return;
         }
-        keyspace.run(call, Step.TIME_TO_LIVE, new Lease.TimeToLiveRequest(ids.next(), true), call.then(answer -> {
-            requireForKeys(call, Privilege.WRITE, answer);
-            authorizeEach(call, ids, then);
-        }));
+        keyspace.run(
+                call,
+                Step.TIME_TO_LIVE,
+                new Lease.TimeToLiveRequest(ids.next(), true),
+                call.then(answer -> {
+                    requireForKeys(call, Privilege.WRITE, answer);
+                    authorizeEach(call, ids, then);
+                }));
     }
 
     private void requireForKeys(Call call, Privilege privilege, Answer timeToLive) {
-        for (Bytes key : timeToLive.as(Lease.TimeToLiveResponse.class).keys()) access.require(call, privilege, Keys.only(key));
+        for (Bytes key : timeToLive.as(Lease.TimeToLiveResponse.class).keys())
+            access.require(call, privilege, Keys.only(key));
     }
 
     void grant(Call call, Lease.GrantRequest request, Bytes encoded) {
@@ -54,17 +59,33 @@ record LeaseService(Keyspace keyspace, Access access) {
 
     void revoke(Call call, Lease.Id request, Bytes encoded) {
         access.requireSome(call, Privilege.WRITE);
-        authorize(call, List.of(request.id()), () -> keyspace.run(call, Step.REVOKE, request, answer -> {
-            if (answer.kind() == Answer.Kind.OPENED) keyspace.complete(call, answer, () -> call.reply(answer.revision() + 1));
-            else call.reply(answer);
-        }));
+        authorize(
+                call,
+                List.of(request.id()),
+                () ->
+                        keyspace.run(
+                                call,
+                                Step.REVOKE,
+                                request,
+                                answer -> {
+                                    if (answer.kind() == Answer.Kind.OPENED)
+                                        keyspace.complete(
+                                                call,
+                                                answer,
+                                                () -> call.reply(answer.revision() + 1));
+                                    else call.reply(answer);
+                                }));
     }
 
     void timeToLive(Call call, Lease.TimeToLiveRequest request, Bytes encoded) {
-        keyspace.run(call, Step.TIME_TO_LIVE, request, call.then(answer -> {
-            if (!access.isUnrestricted(call)) requireForKeys(call, Privilege.READ, answer);
-            call.reply(answer);
-        }));
+        keyspace.run(
+                call,
+                Step.TIME_TO_LIVE,
+                request,
+                call.then(answer -> {
+                    if (!access.isUnrestricted(call)) requireForKeys(call, Privilege.READ, answer);
+                    call.reply(answer);
+                }));
     }
 
     void list(Call call, Header.Empty request, Bytes encoded) {
@@ -115,9 +136,12 @@ record LeaseService(Keyspace keyspace, Access access) {
         void advance() {
             while (!inFlight.isEmpty() && inFlight.element().answer instanceof Answer answer) {
                 inFlight.remove();
-                call.send(call.message(answer.revision(), answer.body().length()).raw(answer.body()));
+                call.send(
+                        call.message(answer.revision(), answer.body().length()).raw(answer.body()));
             }
-            while (!waiting.isEmpty() && inFlight.size() < MAX_RENEWALS_IN_FLIGHT && call.isWritable()) renew(waiting.remove());
+            while (!waiting.isEmpty()
+                    && inFlight.size() < MAX_RENEWALS_IN_FLIGHT
+                    && call.isWritable()) renew(waiting.remove());
             if (isPaused != (waiting.size() > MAX_WAITING_RENEWALS)) {
                 isPaused = !isPaused;
                 call.exchange().pauseBody(isPaused);
@@ -127,10 +151,18 @@ record LeaseService(Keyspace keyspace, Access access) {
 
         private void renew(Renewal renewal) {
             inFlight.add(renewal);
-            authorize(call, List.of(renewal.lease.id()), () -> keyspace.run(call, Step.RENEW, renewal.lease, call.then(answer -> {
-                renewal.answer = answer;
-                advance();
-            })));
+            authorize(
+                    call,
+                    List.of(renewal.lease.id()),
+                    () ->
+                            keyspace.run(
+                                    call,
+                                    Step.RENEW,
+                                    renewal.lease,
+                                    call.then(answer -> {
+                                        renewal.answer = answer;
+                                        advance();
+                                    })));
         }
     }
 }

@@ -1,4 +1,5 @@
 package io.capstan.etcd.service;
+
 import io.capstan.serving.json.library.JsonText;
 
 import io.capstan.core.Bytes;
@@ -13,16 +14,59 @@ import java.util.function.Consumer;
 
 /// The pages beside the API, which need no login: `/version`, `/health`, `/livez` and `/readyz`.
 public record Pages(Keyspace keyspace) {
-    private static final List<Header> JSON = List.of(new Header("content-type", "application/json"));
-    private static final List<Header> TEXT = List.of(new Header("content-type", "text/plain; charset=utf-8"));
+    private static final List<Header> JSON =
+            List.of(new Header("content-type", "application/json"));
+    private static final List<Header> TEXT =
+            List.of(new Header("content-type", "text/plain; charset=utf-8"));
 
     public void serve(HttpExchange exchange) {
         switch (exchange.path()) {
-            case "/version" -> get(exchange, () -> exchange.respond(200, JSON, JsonText.print(new Json.Obj().put("etcdserver", ClusterService.VERSION).put("etcdcluster", "3.5.0"))));
-            case "/health" -> get(exchange, () -> check(exchange, isHealthy -> exchange.respond(isHealthy ? 200 : 503, JSON, JsonText.print(new Json.Obj().put("health", isHealthy.toString())))));
-            case "/readyz" -> get(exchange, () -> check(exchange, isHealthy -> text(exchange, isHealthy ? 200 : 503, isHealthy ? "ok" : "not ready")));
+            case "/version" ->
+                    get(
+                            exchange,
+                            () ->
+                                    exchange.respond(
+                                            200,
+                                            JSON,
+                                            JsonText.print(
+                                                    new Json.Obj()
+                                                            .put(
+                                                                    "etcdserver",
+                                                                    ClusterService.VERSION)
+                                                            .put("etcdcluster", "3.5.0"))));
+            case "/health" ->
+                    get(
+                            exchange,
+                            () ->
+                                    check(
+                                            exchange,
+                                            isHealthy ->
+                                                    exchange.respond(
+                                                            isHealthy ? 200 : 503,
+                                                            JSON,
+                                                            JsonText.print(
+                                                                    new Json.Obj()
+                                                                            .put(
+                                                                                    "health",
+                                                                                    isHealthy
+                                                                                            .toString())))));
+            case "/readyz" ->
+                    get(
+                            exchange,
+                            () ->
+                                    check(
+                                            exchange,
+                                            isHealthy ->
+                                                    text(
+                                                            exchange,
+                                                            isHealthy ? 200 : 503,
+                                                            isHealthy ? "ok" : "not ready")));
             case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
-            default -> text(exchange, 404, exchange.path().startsWith("/v3") ? "Not Found" : "404 page not found");
+            default ->
+                    text(
+                            exchange,
+                            404,
+                            exchange.path().startsWith("/v3") ? "Not Found" : "404 page not found");
         }
     }
 
@@ -41,9 +85,14 @@ public record Pages(Keyspace keyspace) {
 
     /// A probe does not create the table.
     private void check(HttpExchange exchange, Consumer<Boolean> then) {
-        Consumer<Answer> judge = answer -> then.accept(answer.isDone() && answer.as(Answer.Summary.class).alarms().isEmpty());
+        Consumer<Answer> judge =
+                answer ->
+                        then.accept(
+                                answer.isDone()
+                                        && answer.as(Answer.Summary.class).alarms().isEmpty());
         if (!keyspace.exists()) then.accept(true);
-        else if (exchange.query().contains("serializable=true")) keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
+        else if (exchange.query().contains("serializable=true"))
+            keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
         else if (keyspace.leader().isEmpty()) then.accept(false);
         else keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
     }

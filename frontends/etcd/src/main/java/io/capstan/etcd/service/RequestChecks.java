@@ -35,15 +35,19 @@ final class RequestChecks {
 
     static void range(RangeRequest request) {
         key(request.key());
-        if (request.sortOrder() == Kv.SortOrder.UNRECOGNIZED || request.sortTarget() == Kv.SortTarget.UNRECOGNIZED)
+        if (request.sortOrder() == Kv.SortOrder.UNRECOGNIZED
+                || request.sortTarget() == Kv.SortTarget.UNRECOGNIZED)
             throw EtcdError.INVALID_SORT_OPTION.exception();
     }
 
     static void put(PutRequest request) {
         key(request.key());
-        if (request.ignoreValue() && !request.value().isEmpty()) throw EtcdError.VALUE_PROVIDED.exception();
-        if (request.ignoreLease() && request.lease() != 0) throw EtcdError.LEASE_PROVIDED.exception();
-        if (request.key().length() > KeyspaceProgram.MAX_KEY_BYTES) throw EtcdError.KEY_TOO_LONG.exception();
+        if (request.ignoreValue() && !request.value().isEmpty())
+            throw EtcdError.VALUE_PROVIDED.exception();
+        if (request.ignoreLease() && request.lease() != 0)
+            throw EtcdError.LEASE_PROVIDED.exception();
+        if (request.key().length() > KeyspaceProgram.MAX_KEY_BYTES)
+            throw EtcdError.KEY_TOO_LONG.exception();
     }
 
     static void txn(TxnRequest request) {
@@ -53,7 +57,10 @@ final class RequestChecks {
     }
 
     private static void txn(TxnRequest request, int allowed) {
-        int most = Math.max(request.compare().size(), Math.max(request.success().size(), request.failure().size()));
+        int most =
+                Math.max(
+                        request.compare().size(),
+                        Math.max(request.success().size(), request.failure().size()));
         if (most > allowed) throw EtcdError.TOO_MANY_OPERATIONS.exception();
         for (Kv.Compare compare : request.compare()) key(compare.key());
         for (RequestOp op : request.bothBranches())
@@ -68,7 +75,8 @@ final class RequestChecks {
 
     private record BranchWrites(Set<Bytes> puts, List<Keys> deletes) {
         void put(Bytes key) {
-            if (!puts.add(key) || deletes.stream().anyMatch(keys -> keys.contains(key))) throw EtcdError.DUPLICATE_KEY.exception();
+            if (!puts.add(key) || deletes.stream().anyMatch(keys -> keys.contains(key)))
+                throw EtcdError.DUPLICATE_KEY.exception();
         }
     }
 
@@ -77,7 +85,8 @@ final class RequestChecks {
     private static BranchWrites writesOf(List<RequestOp> branch) {
         BranchWrites writes = new BranchWrites(new TreeSet<>(), new ArrayList<>());
         for (RequestOp op : branch)
-            if (op.request() instanceof DeleteRangeRequest delete && !delete.keys().isUnbounded()) writes.deletes.add(delete.keys());
+            if (op.request() instanceof DeleteRangeRequest delete && !delete.keys().isUnbounded())
+                writes.deletes.add(delete.keys());
         for (RequestOp op : branch) {
             if (!(op.request() instanceof TxnRequest nested)) continue;
             BranchWrites either = writesOf(nested.success());
@@ -87,7 +96,8 @@ final class RequestChecks {
             writes.deletes.addAll(either.deletes);
             writes.deletes.addAll(other.deletes);
         }
-        for (RequestOp op : branch) if (op.request() instanceof PutRequest put) writes.put(put.key());
+        for (RequestOp op : branch)
+            if (op.request() instanceof PutRequest put) writes.put(put.key());
         return writes;
     }
 }

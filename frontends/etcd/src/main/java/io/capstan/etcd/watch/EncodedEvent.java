@@ -25,7 +25,11 @@ public final class EncodedEvent {
 
     /// About what it takes in memory.
     long bytes() {
-        return 200 + 2L * (kv.key().length() + kv.value().length() + (previous == null ? 0 : previous.value().length()));
+        return 200
+                + 2L
+                        * (kv.key().length()
+                                + kv.value().length()
+                                + (previous == null ? 0 : previous.value().length()));
     }
 
     Bytes encoded(boolean wantsPrevious) {

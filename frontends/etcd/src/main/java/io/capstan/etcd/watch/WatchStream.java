@@ -79,12 +79,17 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         waiting = new ArrayList<>();
         isHandling = true;
         if (requests.size() >= MAX_WAITING_REQUESTS) call.exchange().pauseBody(false);
-        keyspace.run(call, Step.SUMMARY, Bytes.EMPTY, call.then(answer -> {
-            long compacted = answer.as(Answer.Summary.class).compacted();
-            for (WatchRequest request : requests) if (!call.isClosed()) handle(request, compacted);
-            isHandling = false;
-            handleWaiting();
-        }));
+        keyspace.run(
+                call,
+                Step.SUMMARY,
+                Bytes.EMPTY,
+                call.then(answer -> {
+                    long compacted = answer.as(Answer.Summary.class).compacted();
+                    for (WatchRequest request : requests)
+                        if (!call.isClosed()) handle(request, compacted);
+                    isHandling = false;
+                    handleWaiting();
+                }));
     }
 
     private void handle(WatchRequest request, long compacted) {
@@ -104,14 +109,25 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
     private void create(CreateRequest request, long revision, long compacted) {
         String refusal = refusal(request);
         if (refusal != null) {
-            call.send(revision, new WatchResponse(null, ALL_WATCHES, true, true, 0, refusal, false, List.of()));
+            call.send(
+                    revision,
+                    new WatchResponse(null, ALL_WATCHES, true, true, 0, refusal, false, List.of()));
             return;
         }
         long start = request.startRevision() == 0 ? revision + 1 : request.startRevision();
-        StreamWatcher watch = new StreamWatcher(request.watchId() == 0 ? freeId() : request.watchId(), request, start, compacted);
-        call.send(revision, new WatchResponse(null, watch.id, true, false, 0, "", false, List.of()));
+        StreamWatcher watch =
+                new StreamWatcher(
+                        request.watchId() == 0 ? freeId() : request.watchId(),
+                        request,
+                        start,
+                        compacted);
+        call.send(
+                revision, new WatchResponse(null, watch.id, true, false, 0, "", false, List.of()));
         if (start < Math.max(0, compacted)) {
-            call.send(0, new WatchResponse(null, watch.id, false, true, compacted, "", false, List.of()));
+            call.send(
+                    0,
+                    new WatchResponse(
+                            null, watch.id, false, true, compacted, "", false, List.of()));
             return;
         }
         watches.put(watch.id, watch);
@@ -121,12 +137,16 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
     private @Nullable String refusal(CreateRequest request) {
         if (!mayRead.test(request.keys())) return denial();
         if (request.keys().isEmpty()) return "mvcc: watcher range is empty";
-        if (request.watchId() != 0 && watches.containsKey(request.watchId())) return "mvcc: duplicate watch ID provided on the WatchStream";
-        return watches.size() < MAX_WATCHES ? null : "capstan: a stream holds at most " + MAX_WATCHES + " watches";
+        if (request.watchId() != 0 && watches.containsKey(request.watchId()))
+            return "mvcc: duplicate watch ID provided on the WatchStream";
+        return watches.size() < MAX_WATCHES
+                ? null
+                : "capstan: a stream holds at most " + MAX_WATCHES + " watches";
     }
 
     private static String denial() {
-        return "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.status().message();
+        return "rpc error: code = PermissionDenied desc = "
+                + EtcdError.PERMISSION_DENIED.status().message();
     }
 
     private long freeId() {
@@ -150,9 +170,11 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
     /// watches are in step.
     private void reportProgress() {
         if (progressRequests == 0 || !call.isWritable()) return;
-        for (StreamWatcher watch : watches.values()) if (watch.phase != Watcher.Phase.IN_STEP) return;
+        for (StreamWatcher watch : watches.values())
+            if (watch.phase != Watcher.Phase.IN_STEP) return;
         long revision = watches.isEmpty() ? keyspace.seenRevision() : watchers.revision();
-        if (watchers.isDistributing() || revision < Math.max(progressRevision, highestRevision)) watchers.afterNextPage(reportProgress);
+        if (watchers.isDistributing() || revision < Math.max(progressRevision, highestRevision))
+            watchers.afterNextPage(reportProgress);
         else for (; progressRequests > 0; progressRequests--) sendProgress(ALL_WATCHES, revision);
     }
 
@@ -165,10 +187,14 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         cancelTimer = keyspace.node().loop().schedule(PROGRESS_INTERVAL, this::tick);
         long revision = watchers.revision();
         for (StreamWatcher watch : List.copyOf(watches.values())) {
-            boolean isQuiet = !watch.hasSent && watch.phase == Watcher.Phase.IN_STEP && watch.next <= revision + 1;
+            boolean isQuiet =
+                    !watch.hasSent
+                            && watch.phase == Watcher.Phase.IN_STEP
+                            && watch.next <= revision + 1;
             watch.hasSent = false;
             if (!mayRead.test(watch.keys)) watch.cancel(revision, 0, denial());
-            else if (isQuiet && watch.request.progressNotify() && call.isWritable()) sendProgress(watch.id, revision);
+            else if (isQuiet && watch.request.progressNotify() && call.isWritable())
+                sendProgress(watch.id, revision);
         }
     }
 
@@ -195,9 +221,15 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
             List<Bytes> part = new ArrayList<>(events.size());
             int bytes = 0;
             for (EncodedEvent event : events) {
-                if (request.filters().contains(event.kv().exists() ? Watch.Filter.NOPUT : Watch.Filter.NODELETE)) continue;
-                Bytes encoded = event.encoded(request.prevKv() && event.kv().modRevision() > compactedAtStart);
-                if (request.fragment() && !part.isEmpty() && bytes + encoded.length() + 64 >= FRAGMENT_BYTES) {
+                if (request.filters()
+                        .contains(event.kv().exists() ? Watch.Filter.NOPUT : Watch.Filter.NODELETE))
+                    continue;
+                Bytes encoded =
+                        event.encoded(
+                                request.prevKv() && event.kv().modRevision() > compactedAtStart);
+                if (request.fragment()
+                        && !part.isEmpty()
+                        && bytes + encoded.length() + 64 >= FRAGMENT_BYTES) {
                     send(part, bytes, revision, true);
                     part.clear();
                     bytes = 0;
@@ -209,7 +241,10 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         }
 
         private void send(List<Bytes> events, int bytes, long revision, boolean isFragment) {
-            ProtobufWriter message = call.message(revision, 16 + bytes).number(WatchResponse.WATCH_ID, id).number(WatchResponse.FRAGMENT, isFragment ? 1 : 0);
+            ProtobufWriter message =
+                    call.message(revision, 16 + bytes)
+                            .number(WatchResponse.WATCH_ID, id)
+                            .number(WatchResponse.FRAGMENT, isFragment ? 1 : 0);
             for (Bytes event : events) message.delimited(WatchResponse.EVENTS, event);
             hasSent = true;
             highestRevision = Math.max(highestRevision, revision);
@@ -229,7 +264,9 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         void cancel(long revision, long compacted, String reason) {
             watches.remove(id);
             watchers.remove(this);
-            call.send(revision, new WatchResponse(null, id, false, true, compacted, reason, false, List.of()));
+            call.send(
+                    revision,
+                    new WatchResponse(null, id, false, true, compacted, reason, false, List.of()));
             reportProgress();
         }
     }

@@ -23,19 +23,28 @@ final class WatcherIndex {
     }
 
     List<Watcher> all() {
-        return Stream.concat(byKey.values().stream(), byPrefix.values().stream()).flatMap(Set::stream).toList();
+        return Stream.concat(byKey.values().stream(), byPrefix.values().stream())
+                .flatMap(Set::stream)
+                .toList();
     }
 
     void add(Watcher watcher) {
         Bytes prefix = sharedPrefix(watcher.keys);
-        (watcher.keys.isSingle() ? byKey : byPrefix).computeIfAbsent(prefix, _ -> new LinkedHashSet<>(2)).add(watcher);
+        (watcher.keys.isSingle() ? byKey : byPrefix)
+                .computeIfAbsent(prefix, _ -> new LinkedHashSet<>(2))
+                .add(watcher);
         if (!watcher.keys.isSingle()) prefixLengths.merge(prefix.length(), 1, Integer::sum);
     }
 
     void remove(Watcher watcher) {
         Bytes prefix = sharedPrefix(watcher.keys);
-        (watcher.keys.isSingle() ? byKey : byPrefix).computeIfPresent(prefix, (_, filed) -> filed.remove(watcher) && filed.isEmpty() ? null : filed);
-        if (!watcher.keys.isSingle()) prefixLengths.computeIfPresent(prefix.length(), (_, count) -> count == 1 ? null : count - 1);
+        (watcher.keys.isSingle() ? byKey : byPrefix)
+                .computeIfPresent(
+                        prefix,
+                        (_, filed) -> filed.remove(watcher) && filed.isEmpty() ? null : filed);
+        if (!watcher.keys.isSingle())
+            prefixLengths.computeIfPresent(
+                    prefix.length(), (_, count) -> count == 1 ? null : count - 1);
     }
 
     /// The visitor must not change the index.
@@ -45,7 +54,8 @@ final class WatcherIndex {
         for (int length : prefixLengths.keySet()) {
             if (length > key.length()) return;
             Set<Watcher> filed = byPrefix.get(key.slice(0, length));
-            if (filed != null) for (Watcher each : filed) if (each.keys.contains(key)) visitor.accept(each);
+            if (filed != null)
+                for (Watcher each : filed) if (each.keys.contains(key)) visitor.accept(each);
         }
     }
 
@@ -54,7 +64,8 @@ final class WatcherIndex {
         if (keys.isSingle() || keys.end().equals(key.prefixEnd())) return key;
         if (keys.isUnbounded()) return Bytes.EMPTY;
         int length = 0;
-        while (length < Math.min(key.length(), keys.end().length()) && key.at(length) == keys.end().at(length)) length++;
+        while (length < Math.min(key.length(), keys.end().length())
+                && key.at(length) == keys.end().at(length)) length++;
         return key.slice(0, length);
     }
 }

@@ -32,7 +32,8 @@ public final class Watchers {
     /// More watchers wait for their turn to read.
     private static final int MAX_READING = 8;
 
-    /// After so many messages for one page, the rest of its revisions share one message per watcher.
+    /// After so many messages for one page, the rest of its revisions share one message per
+    /// watcher.
     private static final int MAX_SEPARATE_MESSAGES = 64;
 
     /// A watcher that catches up from memory gets messages of about this size.
@@ -100,19 +101,23 @@ public final class Watchers {
 
     private void follow(HistoryReader reader) {
         if (!reader.equals(follower)) return;
-        keyspace.awaitChanges(new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true), WAIT, answer -> {
-            if (!reader.equals(follower)) return;
-            if (answer.isDone()) followed(reader, answer);
-            else if (answer.kind() == Answer.Kind.BUSY) follow(reader);
-            else keyspace.node().loop().schedule(RETRY_DELAY, () -> follow(reader));
-        });
+        keyspace.awaitChanges(
+                new Answer.ChangesRequest(reader.next(), Keys.ALL, true, true),
+                WAIT,
+                answer -> {
+                    if (!reader.equals(follower)) return;
+                    if (answer.isDone()) followed(reader, answer);
+                    else if (answer.kind() == Answer.Kind.BUSY) follow(reader);
+                    else keyspace.node().loop().schedule(RETRY_DELAY, () -> follow(reader));
+                });
     }
 
     private void followed(HistoryReader reader, Answer answer) {
         Answer.Changes page = answer.as(Answer.Changes.class);
         if (page.compacted() != 0) {
             List<Watcher> all = index.all();
-            for (Watcher each : all) if (each.phase == Phase.IN_STEP) fallBehind(each, reader.revision() + 1);
+            for (Watcher each : all)
+                if (each.phase == Phase.IN_STEP) fallBehind(each, reader.revision() + 1);
             followAfter(answer.revision());
             all.forEach(this::resume);
         } else {
@@ -145,7 +150,8 @@ public final class Watchers {
             for (EncodedEvent event : revision.events())
                 index.forEach(event.kv().key(), watcher -> collect(watcher, event, concerned));
             messages += concerned.size();
-            if (messages > MAX_SEPARATE_MESSAGES && revision.number() < revisions.getLast().number()) continue;
+            if (messages > MAX_SEPARATE_MESSAGES
+                    && revision.number() < revisions.getLast().number()) continue;
             for (Watcher watcher : concerned) sendCollected(watcher, revision.number());
             concerned.clear();
         }
@@ -173,7 +179,8 @@ public final class Watchers {
         watcher.next = Math.max(watcher.next, firstMissed);
     }
 
-    private static void send(Watcher watcher, List<EncodedEvent> events, long through, long current) {
+    private static void send(
+            Watcher watcher, List<EncodedEvent> events, long through, long current) {
         watcher.next = Math.max(watcher.next, through + 1);
         if (!events.isEmpty()) watcher.changed(events, current);
     }
@@ -209,18 +216,25 @@ public final class Watchers {
                 break;
             }
             for (EncodedEvent event : revision.events())
-                if (watcher.keys.contains(event.kv().key()) && events.add(event)) bytes += event.bytes();
+                if (watcher.keys.contains(event.kv().key()) && events.add(event))
+                    bytes += event.bytes();
         }
         send(watcher, events, through, revision());
     }
 
     private void read(Watcher watcher, HistoryReader reader) {
-        Bytes request = Protobuf.encode(new Answer.ChangesRequest(reader.next(), watcher.keys, true, false));
-        keyspace.run(keyspace.node().cluster(), Step.CHANGES, request, answer -> {
-            if (watcher.phase == Phase.ENDED) endTurn(watcher);
-            else if (answer.isDone()) wasRead(watcher, reader, answer);
-            else keyspace.node().loop().schedule(RETRY_DELAY, () -> endTurn(watcher));
-        });
+        Bytes request =
+                Protobuf.encode(
+                        new Answer.ChangesRequest(reader.next(), watcher.keys, true, false));
+        keyspace.run(
+                keyspace.node().cluster(),
+                Step.CHANGES,
+                request,
+                answer -> {
+                    if (watcher.phase == Phase.ENDED) endTurn(watcher);
+                    else if (answer.isDone()) wasRead(watcher, reader, answer);
+                    else keyspace.node().loop().schedule(RETRY_DELAY, () -> endTurn(watcher));
+                });
     }
 
     private void wasRead(Watcher watcher, HistoryReader reader, Answer answer) {
@@ -229,7 +243,10 @@ public final class Watchers {
             remove(watcher);
             watcher.compacted(page.compacted());
         } else {
-            List<EncodedEvent> events = reader.add(page).stream().flatMap(revision -> revision.events().stream()).toList();
+            List<EncodedEvent> events =
+                    reader.add(page).stream()
+                            .flatMap(revision -> revision.events().stream())
+                            .toList();
             if (reader.revision() < watcher.next && watcher.next <= answer.revision()) {
                 read(watcher, reader);
                 return;

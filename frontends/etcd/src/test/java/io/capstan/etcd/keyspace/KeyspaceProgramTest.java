@@ -2,19 +2,38 @@ package io.capstan.etcd.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.program.RowsInMemory;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Migration;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Watch;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceProgramTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
-    private final RowsInMemory shard = new RowsInMemory(KeyspaceProgram.register(ShardPrograms.BUILT_IN), 1_000_000);
+    private final RowsInMemory shard =
+            new RowsInMemory(KeyspaceProgram.register(ShardPrograms.BUILT_IN), 1_000_000);
 
     private Answer run(Step step, Record request) {
         ProgramCall call = step.call(Protobuf.encode(request));
-        return Protobuf.decode(Answer.class, step.writes() ? shard.command(call) : shard.query(call));
+        return Protobuf.decode(
+                Answer.class, step.writes() ? shard.command(call) : shard.query(call));
     }
 
     private Answer put(String key, Bytes value, long lease) {
@@ -22,11 +41,16 @@ class KeyspaceProgramTest {
     }
 
     private List<KeyValue> all(long revision) {
-        return run(Step.RANGE, Kv.RangeRequest.of(Keys.ALL, 0, revision)).as(Kv.RangeResponse.class).kvs();
+        return run(Step.RANGE, Kv.RangeRequest.of(Keys.ALL, 0, revision))
+                .as(Kv.RangeResponse.class)
+                .kvs();
     }
 
     private Answer.Changes changes(long revision) {
-        return run(Step.CHANGES, new Answer.ChangesRequest(Place.startOf(revision), Keys.ALL, true, false)).as(Answer.Changes.class);
+        return run(
+                        Step.CHANGES,
+                        new Answer.ChangesRequest(Place.startOf(revision), Keys.ALL, true, false))
+                .as(Answer.Changes.class);
     }
 
     private void compact(long revision) {
@@ -40,9 +64,10 @@ class KeyspaceProgramTest {
         TreeMap<Long, List<KeyValue>> past = new TreeMap<>();
         for (int round = 1; round <= 2000; round++) {
             String key = "k" + random.nextInt(3);
-            Answer answer = random.nextInt(8) == 0
-                    ? run(Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(Bytes.utf8(key))))
-                    : put(key, Bytes.utf8("v".repeat(random.nextInt(3) * 1500)), 0);
+            Answer answer =
+                    random.nextInt(8) == 0
+                            ? run(Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(Bytes.utf8(key))))
+                            : put(key, Bytes.utf8("v".repeat(random.nextInt(3) * 1500)), 0);
             past.put(answer.revision(), all(0));
             if (round % 900 != 0) continue;
             past.headMap(answer.revision() - 100).clear();
@@ -85,14 +110,20 @@ class KeyspaceProgramTest {
         assertThat(put("new", KEY, 0).kind()).isEqualTo(Answer.Kind.BUSY);
         shard.advance(1);
         assertThat(all(0)).isEmpty();
-        assertThat(changes(2502).events()).hasSize(2500).allMatch(event -> event.kv().modRevision() == 2502);
+        assertThat(changes(2502).events())
+                .hasSize(2500)
+                .allMatch(event -> event.kv().modRevision() == 2502);
         assertThat(run(Step.RENEW, new Lease.Id(7)).as(Lease.Granted.class).ttl()).isZero();
     }
 
     @Test
     void aTransactionThatFailsWritesNothing() {
-        List<Kv.RequestOp> puts = List.of(Kv.RequestOp.of(Kv.PutRequest.of(KEY, KEY, 0)), Kv.RequestOp.of(Kv.PutRequest.of(Keys.ZERO, KEY, 9)));
-        assertThat(run(Step.TXN, new Kv.TxnRequest(List.of(), puts, List.of())).status()).isEqualTo(EtcdError.LEASE_NOT_FOUND.status());
+        List<Kv.RequestOp> puts =
+                List.of(
+                        Kv.RequestOp.of(Kv.PutRequest.of(KEY, KEY, 0)),
+                        Kv.RequestOp.of(Kv.PutRequest.of(Keys.ZERO, KEY, 9)));
+        assertThat(run(Step.TXN, new Kv.TxnRequest(List.of(), puts, List.of())).status())
+                .isEqualTo(EtcdError.LEASE_NOT_FOUND.status());
         assertThat(shard.rows()).isEmpty();
     }
 
@@ -102,9 +133,18 @@ class KeyspaceProgramTest {
         List<Row> backup = List.copyOf(shard.rows().values());
         long before = 0;
         for (long restoredAt : List.of(1_000_001L, 1_000_002L)) {
-            for (int round = 0; round < 100; round++) before = put("k", Bytes.utf8("lost"), 0).revision();
+            for (int round = 0; round < 100; round++)
+                before = put("k", Bytes.utf8("lost"), 0).revision();
             shard.rows().clear();
-            for (Row row : backup) shard.rows().put(row.key(), new Row(row.key(), row.value(), HybridTime.ofMillis(restoredAt), Bytes.EMPTY, row.expires()));
+            for (Row row : backup)
+                shard.rows()
+                        .put(
+                                row.key(),
+                                new Row(
+                                        row.key(),
+                                        row.value(),
+                                        HybridTime.ofMillis(restoredAt),
+                                        Bytes.EMPTY));
             assertThat(all(0).getFirst().value().utf8()).isEqualTo("saved");
             assertThat(changes(before + 1).compacted()).isGreaterThan(before);
             assertThat(run(Step.SUMMARY, new Header.Empty()).revision()).isGreaterThan(before);
@@ -115,12 +155,21 @@ class KeyspaceProgramTest {
     void aMigrationShutsClientsOutAndTakesEachStepOnce() {
         KeyValue copied = new KeyValue(KEY, 40, 50, 3, KEY, 0);
         run(Step.IMPORT, new Migration.ImportRequest(1, 1, List.of(), List.of(), 0, 0, false));
-        for (int attempt = 0; attempt < 2; attempt++) run(Step.IMPORT, new Migration.ImportRequest(1, 2, List.of(copied), List.of(), 50, 50, false));
+        for (int attempt = 0; attempt < 2; attempt++)
+            run(
+                    Step.IMPORT,
+                    new Migration.ImportRequest(1, 2, List.of(copied), List.of(), 50, 50, false));
         assertThat(put("k", KEY, 0).status()).isEqualTo(EtcdError.MIGRATING.status());
         run(Step.IMPORT, new Migration.ImportRequest(1, 3, List.of(), List.of(), 0, 0, true));
         assertThat(changes(50).events()).containsExactly(Watch.Event.of(copied, null));
         assertThat(put("k", KEY, 0).revision()).isEqualTo(51);
-        assertThat(run(Step.IMPORT, new Migration.ImportRequest(2, 1, List.of(), List.of(), 0, 0, false)).status()).isEqualTo(EtcdError.NOT_EMPTY.status());
+        assertThat(
+                        run(
+                                        Step.IMPORT,
+                                        new Migration.ImportRequest(
+                                                2, 1, List.of(), List.of(), 0, 0, false))
+                                .status())
+                .isEqualTo(EtcdError.NOT_EMPTY.status());
     }
 
     @Test
@@ -130,12 +179,27 @@ class KeyspaceProgramTest {
         Answer answer = put("k", KEY, 7);
         run(Step.COMPACT, new Kv.CompactionRequest(3, false));
         assertThat(Protobuf.encode(answer).hex()).isEqualTo("1003");
-        assertThat(Arrays.stream(Step.values()).map(step -> step + step.arguments(Bytes.EMPTY).hex()).collect(Collectors.joining(" ")))
-                .isEqualTo("RANGE01 PAGE02 CHANGES03 SUMMARY04 HASH05 TIME_TO_LIVE06 LEASES07 READING_TXN08 PUT20 DELETE21 TXN22"
-                        + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b");
-        assertThat(shard.rows().values().stream().map(row -> row.key().hex() + " " + row.value().hex() + "\n").collect(Collectors.joining()))
-                .isEqualTo("""
-GOLDEN
+        assertThat(
+                        Arrays.stream(Step.values())
+                                .map(step -> step + step.arguments(Bytes.EMPTY).hex())
+                                .collect(Collectors.joining(" ")))
+                .isEqualTo(
+                        "RANGE01 PAGE02 CHANGES03 SUMMARY04 HASH05 TIME_TO_LIVE06 LEASES07 READING_TXN08 PUT20 DELETE21 TXN22"
+                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b");
+        assertThat(
+                        shard.rows().values().stream()
+                                .map(row -> row.key().hex() + "=" + row.value().hex() + "\n")
+                                .collect(Collectors.joining()))
+                .isEqualTo(
+                        """
+                        657463642d76332f6100000000000000076b=
+                        657463642d76332f6800000000000000020000000000000000=01016b020201016b000000000000000001000100
+                        657463642d76332f6800000000000000030000000000000000=01016b020302016b0000000000000007010002010200
+                        657463642d76332f6b6b=01016b020302016b0000000000000007010002010200
+                        657463642d76332f6c0000000000000007=0000000000000005
+                        657463642d76332f73=08011084808092f4011803200332003864
+                        657463642d76332fffff646c0000000000000007=0100000000000f55c888272003270807
+                        657463642d76332fffff6472=0100000000000f4df8b81720052b08031001
                         """);
     }
 }
