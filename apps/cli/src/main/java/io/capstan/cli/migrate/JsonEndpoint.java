@@ -144,7 +144,7 @@ final class JsonEndpoint implements Endpoint, AutoCloseable {
                 if (line != null
                         && !line.isEmpty()
                         && parse(Bytes.utf8(line).toArray()) instanceof Json.Obj object
-                        && object.get("result") instanceof Json result)
+                        && object.get("result") instanceof Json.Obj result)
                     return Optional.of(read(Watch.WatchResponse.class, result));
                 closeWatch(); // a silent one may be cut off
                 if (line == null) return Optional.empty();
