@@ -43,7 +43,7 @@ public enum Step {
         return number >= PUT.number;
     }
 
-    /// @param request in protobuf
+    /// The call for a request in protobuf.
     public ProgramCall call(Bytes request) {
         return new ProgramCall(KeyspaceProgram.KIND, RowKeys.ALL, arguments(request));
     }

@@ -39,7 +39,7 @@ public final class Migrator {
     private long step;
     private long copied;
 
-    /// @param id not 0, and another one for each run
+    /// `id` is not 0, and another one for each run.
     public Migrator(Endpoint source, Endpoint target, long id, Consumer<String> report) {
         this.source = source;
         this.target = target;
