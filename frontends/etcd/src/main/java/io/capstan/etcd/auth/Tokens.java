@@ -56,8 +56,8 @@ public final class Tokens {
             certified.ifPresent(call::identify);
             if (certified.isPresent()) then.run();
             else call.close(EtcdError.USER_EMPTY.status());
-        } else if (known.get(token) instanceof Login login) {
-            accept(call, login, then);
+        } else if (known.containsKey(token)) {
+            accept(call, known.get(token), then);
         } else {
             lookUp(call, token, then);
         }

@@ -15,6 +15,7 @@ import io.capstan.etcd.message.Status;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The service `Lease`. To use, renew or revoke a lease, a user must be allowed to write all keys
@@ -134,8 +135,8 @@ record LeaseService(Keyspace keyspace, Access access) {
         }
 
         void advance() {
-            while (!inFlight.isEmpty() && inFlight.element().answer instanceof Answer answer) {
-                inFlight.remove();
+            while (!inFlight.isEmpty() && inFlight.element().answer != null) {
+                Answer answer = Objects.requireNonNull(inFlight.remove().answer);
                 call.send(
                         call.message(answer.revision(), answer.body().length()).raw(answer.body()));
             }
