@@ -22,7 +22,6 @@ import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Migration;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
-import io.capstan.etcd.message.StatusException;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.GatewayKind;
 import java.time.Duration;
@@ -63,13 +62,12 @@ record ClusterService(Keyspace keyspace, Access access) {
     }
 
     void addMember(Call call, Header.Empty request, Bytes encoded) {
-        throw unimplemented("members are added with `capstan start --join`");
+        refuse(call, "members are added with `capstan start --join`");
     }
 
     void changeMember(Call call, Cluster.MemberRequest request, Bytes encoded) {
         requireMember(call, request.id());
-        throw unimplemented(
-                "members are changed with `capstan node remove` and `capstan node replace`");
+        refuse(call, "members are changed with `capstan node remove` and `capstan node replace`");
     }
 
     void promoteMember(Call call, Cluster.MemberRequest request, Bytes encoded) {
@@ -83,11 +81,11 @@ record ClusterService(Keyspace keyspace, Access access) {
     }
 
     void snapshot(Call call, Header.Empty request, Bytes encoded) {
-        throw unimplemented("a snapshot is a file of etcd's own; use `capstan backup create`");
+        refuse(call, "a snapshot is a file of etcd's own; use `capstan backup create`");
     }
 
-    static StatusException unimplemented(String advice) {
-        return new StatusException(new Status(Status.UNIMPLEMENTED, "capstan: " + advice));
+    private static void refuse(Call call, String advice) {
+        call.close(new Status(Status.UNIMPLEMENTED, "capstan: " + advice));
     }
 
     void status(Call call, Header.Empty request, Bytes encoded) {
