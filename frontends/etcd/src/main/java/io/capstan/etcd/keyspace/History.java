@@ -61,7 +61,7 @@ final class History {
     void scan(Keys keys, long revision, Predicate<Change> visitor) {
         if (keys.isSingle()) {
             Change change = at(newest(keys.key()), revision);
-            if (change != null) visitor.test(change);
+            boolean _ = change != null && visitor.test(change);
         } else if (!keys.isEmpty()) {
             rows.scan(
                     RowKeys.newest(keys),

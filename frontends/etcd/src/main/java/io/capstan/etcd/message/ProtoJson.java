@@ -38,7 +38,7 @@ public final class ProtoJson {
         };
     }
 
-    /// @throws MalformedDataException if the value is no such message
+    /// Throws [MalformedDataException] if the value is no such message.
     public static <M extends Record> M read(Class<M> type, Json json) {
         return type.cast(message(type, json));
     }

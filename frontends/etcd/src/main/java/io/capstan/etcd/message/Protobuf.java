@@ -22,7 +22,7 @@ public final class Protobuf {
         this.input = input;
     }
 
-    /// @throws MalformedDataException if the bytes are no such message
+    /// Throws [MalformedDataException] if the bytes are no such message.
     public static <M extends Record> M decode(Class<M> type, Bytes bytes) {
         return type.cast(new Protobuf(bytes).message(type, bytes.length(), 0));
     }

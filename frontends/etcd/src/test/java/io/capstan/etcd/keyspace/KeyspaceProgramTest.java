@@ -19,6 +19,7 @@ import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -112,7 +113,7 @@ class KeyspaceProgramTest {
         assertThat(all(0)).isEmpty();
         assertThat(changes(2502).events())
                 .hasSize(2500)
-                .allMatch(event -> event.kv().modRevision() == 2502);
+                .allMatch(event -> Objects.requireNonNull(event.kv()).modRevision() == 2502);
         assertThat(run(Step.RENEW, new Lease.Id(7)).as(Lease.Granted.class).ttl()).isZero();
     }
 
