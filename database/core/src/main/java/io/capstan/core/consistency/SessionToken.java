@@ -47,11 +47,13 @@ public record SessionToken(
     /// The token after an answer from `shard` at position `reached`, with a value or write stamped
     /// `stamp`.
     public SessionToken advance(ShardId shard, ReadPosition reached, HybridTime stamp) {
-        TreeMap<ShardId, ReadPosition> next = new TreeMap<>(positions);
-        next.merge(placeOf(shard, reached), reached, ReadPosition::max);
         HybridTime newest = HybridTime.max(seen, stamp);
         if (!(reached.position() instanceof Position.LogIndex))
             newest = HybridTime.max(newest, reached.time());
+        ShardId place = placeOf(shard, reached);
+        if (newest.equals(seen) && reached.equals(positions.get(place))) return this;
+        TreeMap<ShardId, ReadPosition> next = new TreeMap<>(positions);
+        next.merge(place, reached, ReadPosition::max);
         HybridTime gone = dropped;
         while (next.size() > MAX_POSITIONS)
             gone = HybridTime.max(gone, drop(next, firstToDrop(next)));

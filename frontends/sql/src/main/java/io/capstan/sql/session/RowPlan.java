@@ -10,7 +10,6 @@ import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
-import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
@@ -32,6 +31,7 @@ final class RowPlan implements Plan {
     private final SessionContext context;
     private final Body body;
     private final BoundStatement bound;
+    private final boolean usesOnlyStoredTables;
     private final Optional<List<ResultColumn>> columns;
 
     RowPlan(Statement statement, StatementBinder binder, SessionContext context) {
@@ -46,6 +46,7 @@ final class RowPlan implements Plan {
             columns = describe(plan.columns());
         }
         bound = binder.finish();
+        usesOnlyStoredTables = bound.relations().stream().allMatch(StoredTable.class::isInstance);
     }
 
     /// For a query that is bound already.
@@ -54,6 +55,7 @@ final class RowPlan implements Plan {
         body = new Reading(plan);
         columns = describe(plan.columns());
         bound = binder.finish();
+        usesOnlyStoredTables = bound.relations().stream().allMatch(StoredTable.class::isInstance);
     }
 
     private static Optional<List<ResultColumn>> describe(List<OutputColumn> outputs) {
@@ -117,9 +119,7 @@ final class RowPlan implements Plan {
 
     /// Other relations compute their rows, or ask other nodes for them.
     boolean usesOnlyStoredTables() {
-        for (Relation relation : bound.relations())
-            if (!(relation instanceof StoredTable)) return false;
-        return true;
+        return usesOnlyStoredTables;
     }
 
     boolean usesRelations() {
