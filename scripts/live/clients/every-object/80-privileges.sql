@@ -1,7 +1,8 @@
 -- Roles, owners, grants, default privileges and row-level security.
-CREATE ROLE dump_readers;
-CREATE ROLE dump_clerk LOGIN CONNECTION LIMIT 5 IN ROLE dump_readers;
+-- pg_dump lists a policy's roles in the order of their creation, and pg_dumpall creates them in that of their names.
+CREATE ROLE dump_clerk LOGIN CONNECTION LIMIT 5;
 CREATE ROLE dump_owner CREATEDB NOINHERIT;
+CREATE ROLE dump_readers ROLE dump_clerk;
 COMMENT ON ROLE dump_clerk IS 'Takes orders';
 ALTER ROLE dump_clerk SET search_path = shop;
 

@@ -11,9 +11,12 @@ import io.capstan.sql.expression.DateTimeLiteral;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
@@ -245,7 +248,8 @@ record Coercions(
             return new CachedExpression(
                     new Conversion(name, lookup, type, CastContext.IMPLICIT), slots.allocate());
         }
-        Object value = TextFormat.parse(type, text, namespace.typeContext());
+        // After a rename, stored text is bound with names that the session has no longer.
+ Object value = relationNamed(text, type, namespace).<Object>map(relation -> Integer.toUnsignedLong(relation.oid())).orElseGet(() -> TextFormat.parse(type, text, namespace.typeContext()));
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);
         typeUses.noteLiteral(position, text, value, type);
@@ -259,6 +263,13 @@ record Coercions(
         return "DR".indexOf((type.isArray() ? type.element() : type).category()) >= 0
                 ? new DateTimeLiteral(reading, constant)
                 : reading;
+    }
+
+    /// What a literal of `regclass` names, unless that is an index.
+    static Optional<Relation> relationNamed(String text, SqlType type, Namespace names) {
+        if (!type.is(SqlType.REGCLASS) || text.matches("\\d+|-")) return Optional.empty();
+        QualifiedName name = Parser.parseQualifiedName(text);
+        return name.database() == null ? names.relation(name.schema(), name.name()) : Optional.empty();
     }
 
     private static SqlException cannotCast(Operand operand, SqlType type) {

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The name that an output column gets without AS: that of a column or function in it, otherwise
 /// that of its type or construct.
-final class ColumnNames {
-    private static final String UNNAMED = "?column?";
+public final class ColumnNames {
+    public static final String UNNAMED = "?column?";
 
     private ColumnNames() {}
 
-    static String of(Expr expr) {
+    public static String of(Expr expr) {
         String name = ownName(expr);
         return name != null ? name : fallback(expr);
     }

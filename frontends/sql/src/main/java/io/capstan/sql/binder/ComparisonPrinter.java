@@ -17,8 +17,8 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
     }
 
     private String spelling(String operator, SqlType left, SqlType right) {
-        ResolvedCall call = queries.names.functions().operator(operator, left, right);
-        return call.extensionPrefix().isEmpty() ? operator : call.operatorSql();
+        String sql = queries.names.functions().operator(operator, left, right).operatorSql();
+ return sql.startsWith("OPERATOR(") ? sql : operator;
     }
 
     PrintedExpression binary(String operator, Expr left, Expr right) {

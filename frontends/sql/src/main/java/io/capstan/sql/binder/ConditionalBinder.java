@@ -35,8 +35,7 @@ record ConditionalBinder(ExpressionBinder binder) {
                 new Conditional.Case(
                         conditions,
                         converted.subList(1, converted.size()),
-                        converted.getFirst(),
-                        type);
+                        converted.getFirst(), type, subject == null ? null : subject.value());
         return withoutSets("CASE", repeated.around(bound));
     }
 

@@ -13,11 +13,32 @@ final class DefinitionLayout {
 
     private final StringBuilder text = new StringBuilder();
     private final int wrapColumn;
+    private final boolean isFlat;
     int indent;
 
     /// Lists break their line beyond `wrapColumn`; never if it is negative.
     DefinitionLayout(int wrapColumn) {
+        this(wrapColumn, false);
+    }
+
+    private DefinitionLayout(int wrapColumn, boolean isFlat) {
         this.wrapColumn = wrapColumn;
+        this.isFlat = isFlat;
+    }
+
+    static DefinitionLayout onOneLine() {
+        return new DefinitionLayout(-1, true);
+    }
+
+    /// Writes the first keyword of a statement, whose content is indented.
+    DefinitionLayout open(String keyword) {
+        indent += STEP;
+        return write(isFlat ? keyword : " " + keyword);
+    }
+
+    /// Starts a line, or writes a space if there is only one line.
+    DefinitionLayout gap() {
+        return isFlat ? write(" ") : line();
     }
 
     DefinitionLayout write(String more) {
@@ -65,6 +86,7 @@ final class DefinitionLayout {
     }
 
     private DefinitionLayout lineAt(int level, int offset) {
+ if (isFlat) return this;
         removeTrailingSpaces();
         int spaces =
                 level < MAX_INDENT

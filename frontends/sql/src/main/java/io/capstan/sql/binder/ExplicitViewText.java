@@ -16,7 +16,9 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.type.SqlType;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -32,7 +34,7 @@ public final class ExplicitViewText {
     private final QueryText text;
     final QueryMeaning meaning = new QueryMeaning();
 
-    private ExplicitViewText(Namespace reader, QueryText text) {
+    ExplicitViewText(Namespace reader, QueryText text) {
         this.reader = reader;
         this.text = text;
     }
@@ -63,14 +65,7 @@ public final class ExplicitViewText {
     public static String printed(
             View view, String storedSql, Namespace reader, boolean pretty, int wrapColumn) {
         Namespace names = reader.forView(view);
-        var known =
-                new QueryPrinter.RelationNames(
-                        relation -> relation,
-                        relation ->
-                                reader.relation(null, relation.name())
-                                        .filter(found -> found.oid() == relation.oid())
-                                        .isPresent());
-        return print(view, storedSql, names, known, pretty, wrapColumn)
+        return print(view, storedSql, names, PrintedNames.Reader.withSearchPathOf(reader), pretty, wrapColumn)
                 .filter(text -> fits(view, text, names))
                 .orElseGet(() -> " " + of(view, storedSql, reader));
     }
@@ -85,7 +80,7 @@ public final class ExplicitViewText {
                 view,
                 storedSql,
                 names.forView(view),
-                new QueryPrinter.RelationNames(current, _ -> false),
+                PrintedNames.Reader.forStorage(current),
                 false,
                 -1);
     }
@@ -111,7 +106,7 @@ public final class ExplicitViewText {
             View view,
             String storedSql,
             Namespace names,
-            QueryPrinter.RelationNames reader,
+            PrintedNames.Reader reader,
             boolean pretty,
             int wrapColumn) {
         var explicit = new ExplicitViewText(names, new QueryText(storedSql));
@@ -127,15 +122,42 @@ public final class ExplicitViewText {
                             names,
                             reader,
                             pretty,
-                            wrapColumn);
-            return Optional.of(
-                            printer.print(
-                                    query, view.columns().stream().map(Column::name).toList()))
+                            new DefinitionLayout(wrapColumn));
+ printer.view(query, view.columns().stream().map(Column::name).toList());
+ return Optional.of(printer.out.toString())
                     .filter(printed ->
                             explicit.text.keepsItsClausesIn(printed, explicit.meaning.names()));
         } catch (SqlException _) {
             state.checkInterrupt();
             return Optional.empty();
+        }
+    }
+
+    /// The stored condition of a policy on `table` in PostgreSQL's layout, for a session with the
+    /// search path of `reader`. `names` are those inside the policy.
+    public static String condition(Relation table, String storedSql, Namespace names, Namespace reader) {
+        return printCondition(table, storedSql, names, PrintedNames.Reader.withSearchPathOf(reader)).orElse(storedSql);
+    }
+
+    /// The condition of a new policy with every name in full. Empty if it cannot be printed.
+    public static Optional<String> qualifiedCondition(Relation table, String sql, Namespace names) {
+        return printCondition(table, sql, names, PrintedNames.Reader.forStorage(relation -> relation));
+    }
+
+    private static Optional<String> printCondition(Relation table, String condition, Namespace names, PrintedNames.Reader reader) {
+        var text = new QueryText("SELECT FROM " + sql(List.of(table.schema()), table.name()) + " WHERE " + condition);
+        var explicit = new ExplicitViewText(names, text);
+        BindingState state = newState(names);
+        state.policies = new PolicyBinder(state, Optional.empty());
+ state.collect(explicit);
+ try { Query query = text.parse();
+            var _ = new QueryBinder(state, Scope.root(names)).bind(query);
+            var select = (Query.Select) query.body();
+            var printer = new QueryPrinter(explicit.meaning, text.source(), names, reader, false, new DefinitionLayout(0));
+            printer.tables.name(select.from().getFirst());
+            printer.over(reader.storesText() ? null : select.from().getFirst(), () -> printer.expressions.typed(Objects.requireNonNull(select.where()), SqlType.BOOL));
+            return Optional.of(printer.out.toString()).filter(printed -> text.keepsItsClausesIn("SELECT FROM WHERE " + printed, explicit.meaning.names()));
+ } catch (SqlException _) { state.checkInterrupt(); return Optional.empty();
         }
     }
 

@@ -92,7 +92,9 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
                     .at(reference.position());
         }
         NamedValue variable = new VariableBinder(this).column(reference);
-        if (variable != null) return variable;
+        if (variable != null) {
+ state.viewText(scope).ifPresent(text -> text.meaning.values.put(reference, variable.value()));
+ return variable; }
         NamedValue column = scope.column(reference);
         state.use(column.value());
         state.viewText(scope).ifPresent(text -> text.column(reference, column, scope));

@@ -3,10 +3,14 @@ package io.capstan.sql.binder;
 import io.capstan.sql.binder.PrintedExpression.Shape;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.CommonType;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
@@ -62,7 +66,7 @@ final class ExpressionPrinter {
     PrintedExpression converted(Expr expr, SqlType wanted) {
         if (isUntyped(expr)) return typed(expr, wanted.withoutTypmod());
         boolean same =
-                !meaning.values.containsKey(expr) || type(expr).is(wanted) || !wanted.isStorable();
+                !meaning.values.containsKey(expr) || (type(expr).is(wanted) && (wanted.isDomain() || !type(expr).isDomain())) || !wanted.isStorable();
         return same ? of(expr) : cast(of(expr), type(expr), wanted.withoutTypmod());
     }
 
@@ -81,7 +85,11 @@ final class ExpressionPrinter {
 
     private String literal(Expr expr, SqlType type) {
         if (!(expr instanceof Expr.StringLiteral(String text, _))) return "NULL::" + typeName(type);
-        // Words like 'today' are read again at each use, and names may need their schema.
+        if (SearchLiterals.serves(type)) return constant(new SearchLiterals(queries.names, new TypeUses()).canonical(text, type), type);
+ Relation named = Coercions.relationNamed(text, type, queries.names).orElse(null);
+ if (named != null && !named.schema().equals("pg_catalog"))
+   return constant(Identifiers.quote(named.schema()) + "." + Identifiers.quote(named.name()), type);
+ // Words like 'today' are read again at each use, and names may need their schema.
         if (type.name().startsWith("reg")
                 || (type.category() == 'D' && text.chars().noneMatch(Character::isDigit)))
             return constant(text, type);
@@ -101,7 +109,7 @@ final class ExpressionPrinter {
         return "'" + text.replace("'", "''") + "'::" + typeName(type);
     }
 
-    private static String typeName(SqlType type) {
+    static String typeName(SqlType type) {
         return new Constant(null, type).sql().substring("NULL::".length());
     }
 
@@ -124,6 +132,8 @@ final class ExpressionPrinter {
                             literal(
                                     new Expr.StringLiteral(literal.text(), literal.position()),
                                     SqlType.NUMERIC));
+            case Expr.ColumnRef _, Expr.Parameter _ when meaning.parameters.containsKey(expr) -> parameter(QueryMeaning.require(meaning.parameters, expr));
+            case Expr.Default _ -> text(Shape.CONSTANT, "DEFAULT");
             case Expr.ColumnRef _, Expr.Star _ ->
                     text(
                             Shape.COLUMN,
@@ -196,7 +206,14 @@ final class ExpressionPrinter {
         };
     }
 
-    private static String collation(QualifiedName name) {
+    private PrintedExpression parameter(QueryMeaning.ParameterUse use) {
+        String name = queries.tables.anyTable() ? use.qualifiedName() : use.name();
+        return text(Shape.COLUMN, use.field() == null ? name : "(" + name + ")." + Identifiers.quote(use.field()));
+    }
+
+    private String collation(QualifiedName name) {
+        Collation own = queries.names.collation(name.schema(), name.name()).orElse(null);
+        if (own != null) return own.sqlName();
         return ("pg_catalog".equals(name.schema()) ? List.of(name.name()) : name.parts())
                 .stream().map(Identifiers::quote).collect(Collectors.joining("."));
     }
@@ -263,17 +280,13 @@ final class ExpressionPrinter {
     }
 
     private PrintedExpression prefix(Expr.Unary unary) {
-        SqlType wanted =
-                queries.names
-                        .functions()
-                        .prefixOperator(unary.operator(), type(unary.operand()))
-                        .argumentTypes()
-                        .getFirst();
+        ResolvedCall call = queries.names.functions().prefixOperator(unary.operator(), type(unary.operand()));
+ SqlType wanted = call.argumentTypes().getFirst();
         return compound(
                 Shape.OPERATOR,
                 "",
                 () -> {
-                    out.write(unary.operator() + " ");
+                    out.write(call.operatorSql() + " ");
                     operand(converted(unary.operand(), wanted), Shape.OPERATOR, "", false);
                 });
     }
@@ -324,7 +337,8 @@ final class ExpressionPrinter {
 
     private PrintedExpression written(Expr.Cast cast) {
         SqlType type = TypeResolver.resolve(cast.type(), queries.names);
-        if (isUntyped(cast.operand())) return typed(cast.operand(), type);
+        if (isUntyped(cast.operand()))
+ return type.isDomain() ? cast(typed(cast.operand(), type.base().withoutTypmod()), type.base(), type) : typed(cast.operand(), type);
         if (cast.operand() instanceof Expr.ArrayConstructor array
                 && type.isArray()
                 && type.typmod() == SqlType.NO_TYPMOD) return array(array.elements(), type);
@@ -380,12 +394,24 @@ final class ExpressionPrinter {
                     .write();
         } else if (expr instanceof Expr.Slice slice) {
             subscripts(slice.array());
-            bound("[", slice.lower());
-            bound(":", slice.upper());
-            out.write("]");
-        } else if (expr instanceof Expr.ColumnRef || expr instanceof Expr.FieldAccess)
+ step(slice);
+        } else if ((expr instanceof Expr.ColumnRef && !meaning.parameters.containsKey(expr)) || expr instanceof Expr.FieldAccess)
             of(expr).write();
         else enclosed("(", List.of(of(expr)), ")").write();
+    }
+
+    /// One step of the path in the target of an assignment.
+    void step(Expr step) {
+        switch (step) {
+            case Expr.FieldAccess access when access.field() != null -> out.write("." + Identifiers.quote(access.field()));
+            case Expr.Subscript subscript -> enclosed("[", List.of(of(subscript.index())), "]").write();
+            case Expr.Slice slice -> {
+                bound("[", slice.lower());
+                bound(":", slice.upper());
+                out.write("]");
+            }
+            default -> throw QueryMeaning.unprintable(step);
+        }
     }
 
     private void bound(String before, @Nullable Expr bound) {
@@ -400,7 +426,7 @@ final class ExpressionPrinter {
         out.indent += CASE_INDENT;
         if (subject != null) typed(subject, SqlType.TEXT).write();
         for (Expr.When branch : choice.branches()) {
-            out.line().write("WHEN ");
+            out.gap().write("WHEN ");
             typed(
                             branch.condition(),
                             subject == null
@@ -414,7 +440,7 @@ final class ExpressionPrinter {
             out.write(" THEN ");
             converted(branch.result(), type).write();
         }
-        out.line().write("ELSE ");
+        out.gap().write("ELSE ");
         converted(
                         choice.otherwise() == null
                                 ? new Expr.NullLiteral(choice.position())
@@ -422,6 +448,6 @@ final class ExpressionPrinter {
                         type)
                 .write();
         out.indent -= CASE_INDENT;
-        out.line().write("END");
+        out.gap().write("END");
     }
 }

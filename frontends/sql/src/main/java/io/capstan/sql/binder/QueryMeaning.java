@@ -4,6 +4,8 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.RoutineMatch;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
@@ -27,6 +29,14 @@ final class QueryMeaning {
     /// @param index its place among the item's columns, [#WHOLE_ROW] or [#SYSTEM_COLUMN]
     record ColumnUse(@Nullable FromItem item, int index, String name, SqlType type) {}
 
+    /// A parameter of the routine whose body is printed, or a field of it.
+    ///
+    /// @param qualifiedName for places where a column could have the same name
+    record ParameterUse(String name, String qualifiedName, @Nullable String field) {}
+
+    /// The function that a call means. `match` is null for a built-in one.
+    record Callee(ResolvedCall function, @Nullable RoutineMatch match) {}
+
     static final int WHOLE_ROW = -1;
     static final int SYSTEM_COLUMN = -2;
 
@@ -34,7 +44,9 @@ final class QueryMeaning {
 
     final Map<Expr, Expression> values = new LinkedHashMap<>();
     final Map<Expr, List<ColumnUse>> columns = new LinkedHashMap<>();
-    final Map<Expr, List<NamedValue>> fields = new LinkedHashMap<>();
+    final Map<Expr, ParameterUse> parameters = new LinkedHashMap<>();
+final Map<Expr, Callee> callees = new LinkedHashMap<>();
+final Map<Expr, List<NamedValue>> fields = new LinkedHashMap<>();
     final Map<FromItem, ScopeTable> tables = new LinkedHashMap<>();
     final Map<FromItem, List<String>> naturalColumns = new LinkedHashMap<>();
     final Map<Query.Body, List<NamedValue>> outputs = new LinkedHashMap<>();

@@ -107,7 +107,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         if (match.routine().isProcedure() != wantsProcedure)
             throw wrongKind(operands, wantsProcedure);
         List<Operand> arguments = inOrder(match, operands);
-        FunctionDefinition definition = match.routine().definition();
+        FunctionDefinition definition = asWritten(match);
         ResolvedCall function =
                 definition
                         .resolve(Operand.types(arguments))
@@ -125,6 +125,17 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         if (binder.scope().namespace().viewOid() == 0)
             binder.state().needs.noteNamed(match.routine().identity().oid());
         return new Bound(match, function, arguments);
+    }
+
+    /// Stored text keeps the names of arguments, and leaves the defaults to the routine.
+    private FunctionDefinition asWritten(RoutineMatch match) {
+        FunctionDefinition whole = match.routine().definition();
+        RoutineMatch.Shape shape = shape();
+        if (!(whole.body() instanceof UserRoutine.ScalarBody body) || match.packsArray()
+                || (shape.hasNames() ? shape.passesArray() : shape.names().size() == match.routine().parameters().size())) return whole;
+        List<UserRoutine.WrittenArgument> written = IntStream.range(0, shape.names().size())
+                .mapToObj(i -> new UserRoutine.WrittenArgument(match.positions().get(i), shape.names().get(i))).toList();
+        return new FunctionDefinition(whole.signature(), whole.volatility(), whole.isStrict(), new UserRoutine.ScalarBody(body.identity(), written));
     }
 
     private List<Operand> inOrder(RoutineMatch match, List<Operand> operands) {

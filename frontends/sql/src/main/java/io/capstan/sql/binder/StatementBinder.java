@@ -6,6 +6,7 @@ import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
@@ -75,6 +76,11 @@ public final class StatementBinder {
     public QueryPlan query(Query query) {
         BoundQuery bound = new QueryBinder(state, scope).bind(query);
         return new QueryPlan(NamedValue.describe(bound.columns()), bound.plan(state.planner));
+    }
+
+    /// Binds a query without planning it.
+    List<OutputColumn> columnsOf(Query query) {
+        return NamedValue.describe(new QueryBinder(state, scope).bind(query).columns());
     }
 
     /// Makes the variables of a routine visible. Call it first.

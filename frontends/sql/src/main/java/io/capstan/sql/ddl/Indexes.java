@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.ColumnNames;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -156,9 +157,7 @@ record Indexes(SchemaEdit edit) {
     }
 
     static String label(Expr key) {
-        if (key instanceof Expr.ColumnRef column) return column.name();
-        if (key instanceof Expr.Collate collate) return label(collate.operand());
-        if (key instanceof Expr.FieldAccess(_, String field, _) && field != null) return field;
-        return key instanceof Expr.FunctionCall call ? call.name().name() : "expr";
+        String name = ColumnNames.of(key);
+        return name.equals(ColumnNames.UNNAMED) ? "expr" : name;
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.ExplicitViewText;
+import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
@@ -12,14 +13,17 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StatisticsObject;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.ObjectUses;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,13 +47,14 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         updates.run();
     }
 
-    /// Writes the query of a new view in full if it uses a user's type or routine. Its relations
-    /// are found by their oids, but these would be looked up in the search path of each reader.
+    /// Writes the query of a new view in full if it uses a user's type or routine, or names a relation in
+    /// a literal. The relations in FROM are found by their oids, but these would be looked up in the search path of each reader.
     static void qualify(SchemaEdit edit, int viewOid) {
         ViewDefinition view = edit.catalog().storedQuery(viewOid).orElseThrow();
-        if (ObjectUses.ofView(edit.context().names(), view).isEmpty()) return;
+        boolean usesObjects = !ObjectUses.ofView(edit.context().names(), view).isEmpty();
+ if (!usesObjects && !view.sql().contains("'")) return;
         var updates = new NameUpdates(edit, edit.context().names());
-        updates.reprinted(view).filter(updates::isValid).ifPresent(edit::putUnchecked);
+        updates.reprinted(view).filter(printed -> usesObjects || printed.sql().contains("'::regclass")).filter(updates::isValid).ifPresent(edit::putUnchecked);
     }
 
     private void run() {
@@ -65,10 +70,10 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                         .toList();
         for (TableDefinition table : edit.catalog().tables()) update(table, uses);
         for (SchemaObject object : edit.catalog().objects()) {
-            List<Integer> used =
-                    object.dependencies().stream().map(SchemaObject.Dependency::oid).toList();
-            putIfChanged(object.mapSql(sql -> withCurrentNames(sql, used::contains)));
-        }
+            List<Integer> used = usedBy(object);
+ if (object instanceof RoutineDefinition routine && renamed.stream().anyMatch(used::contains)) update(routine, used);
+ else putIfChanged(object.mapSql(sql -> withCurrentNames(sql, used::contains)));
+ }
         List<ViewDefinition> changed = new ArrayList<>();
         for (ViewDefinition view : before.catalog().storedQueries()) {
             if (renamed.stream().anyMatch(view::reads)
@@ -77,6 +82,27 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                 changed.add(update(view));
         }
         for (ViewDefinition view : changed) if (!isValid(view)) throw refusal(view);
+        List<ObjectUse> remaining = uses.isEmpty() ? uses : ObjectUses.in(edit.context().names());
+ for (ObjectUse use : uses) if (!remaining.contains(use)) throw refusal(before.catalog().entry(use.relationOid()).orElseThrow());
+ for (RoutineDefinition routine : edit.catalog().objects(RoutineDefinition.class))
+            if (renamed.stream().anyMatch(usedBy(routine)::contains) && !hasValidBody(routine, edit.context().names())
+                    && hasValidBody(before.catalog().entry(routine.oid()).orElseThrow(), before))
+                throw refusal(routine);
+    }
+
+    private static boolean hasValidBody(CatalogEntry routine, CatalogNamespace names) {
+        return StandardBody.of(routine).map(body -> body.isValid(names)).orElse(true);
+    }
+
+    private List<Integer> usedBy(SchemaObject object) {
+        return before.catalog().entry(object.oid()).orElse(null) instanceof StatisticsObject statistics
+                ? ObjectUses.ofStatistics(before, statistics)
+                : object.dependencies().stream().map(SchemaObject.Dependency::oid).toList();
+    }
+
+    private void update(RoutineDefinition routine, List<Integer> used) {
+        RoutineDefinition printed = StandardBody.of(routine).flatMap(body -> body.qualified(before, currentRelations())).orElse(routine);
+        putIfChanged(printed.mapSql(sql -> withCurrentNames(sql, used::contains)));
     }
 
     private boolean hasOtherNames(CatalogEntry old) {
@@ -188,16 +214,19 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private Optional<ViewDefinition> reprinted(ViewDefinition definition) {
+        return ExplicitViewText.qualified(
+                        before.view(definition), definition.sql(), before, currentRelations())
+                .map(definition::withSql);
+    }
+
+    private UnaryOperator<Relation> currentRelations() {
         CatalogNamespace after = edit.context().names();
-        UnaryOperator<Relation> current =
+        return
                 old ->
                         after.catalog().entry(old.oid()).orElse(null)
                                         instanceof RelationDefinition now
                                 ? after.relation(now)
                                 : old;
-        return ExplicitViewText.qualified(
-                        before.view(definition), definition.sql(), before, current)
-                .map(definition::withSql);
     }
 
     private boolean isValid(ViewDefinition definition) {
@@ -236,11 +265,14 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                     return named.findFirst()
                             .filter(this::hasOtherNames)
                             .flatMap(entry -> edit.catalog().entry(entry.oid()))
-                            .map(entry ->
-                                    fullName(entry, edit.catalog()).stream()
-                                            .map(Identifiers::quote)
-                                            .collect(Collectors.joining(".")));
+                            .map(entry -> fullName(entry, edit.catalog()))
+ .map(parts -> use == StoredNames.Use.OPERATOR ? StoredNames.operator(parts.getFirst(), parts.getLast()) : parts.stream().map(Identifiers::quote).collect(Collectors.joining(".")));
                 });
+    }
+
+    private SqlException refusal(CatalogEntry user) {
+        return SqlException.unsupported("this change of a name that " + new ObjectDescriptions(before).of(user) + " uses")
+                .withHint("Drop what uses the name, rename, and create it again in one transaction.");
     }
 
     private static SqlException refusal(ViewDefinition view) {

@@ -141,8 +141,12 @@ record Policies(SchemaEdit edit) {
                     .object(RelationDefinition.class, named.oid())
                     .ifPresent(relation -> edit.access().requireUsage(relation.schemaOid()));
         if (!PolicyText.hasSubquery(written.text())) return bound.sql();
-        String start =
-                "SELECT FROM "
+        return ExplicitViewText.qualifiedCondition(names.relation(table), written.text(), names).orElseGet(() -> withSchemas(table, written, binder));
+    }
+
+    private String withSchemas(TableDefinition table, SourceExpr written, StatementBinder binder) {
+        CatalogNamespace names = edit.context().names();
+        String start = "SELECT FROM "
                         + qualifiedName(edit.catalog(), table).stream()
                                 .map(Identifiers::quote)
                                 .collect(Collectors.joining("."))

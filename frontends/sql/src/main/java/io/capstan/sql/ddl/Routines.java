@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import static io.capstan.sql.ddl.RoutineParameters.invalid;
 
+import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -10,6 +11,7 @@ import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.routine.RoutineLanguages;
 import io.capstan.sql.routine.StatementNames;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RoutineDefinition.Language;
 import io.capstan.sql.schema.RoutineDefinition.Parameter;
@@ -21,7 +23,9 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
@@ -59,16 +63,29 @@ record Routines(SchemaEdit edit) {
                         options,
                         dependencies(parameters.usedObjects().stream(), 0));
         requireTypesOfLanguage(wanted);
-        RoutineDefinition routine = store(wanted, create.orReplace());
-        List<Integer> used = session().validate(routine.oid());
+        RoutineDefinition routine = withFullNames(store(wanted, create.orReplace()));
+ List<Integer> used = session().validate(routine.oid());
         if (!used.isEmpty())
             edit.put(
                     routine.with(
-                            routine.parameters(),
-                            body,
-                            dependencies(
+                            routine.parameters(), routine.body(), dependencies(
                                     Stream.concat(parameters.usedObjects().stream(), used.stream()),
                                     routine.oid())));
+    }
+
+    /// An invalid body stays as it is written, so that the error points into the author's text.
+    private RoutineDefinition withFullNames(RoutineDefinition written) {
+        RoutineDefinition full = StandardBody.of(written).flatMap(body -> body.qualified(edit.context().names(), relation -> relation)).orElse(null);
+        if (full == null) return written;
+        try {
+            edit.put(full);
+            var _ = session().validate(full.oid());
+            return full;
+        } catch (SqlException _) {
+ edit.context().functions().checkInterrupt();
+            edit.put(written);
+            return written;
+        }
     }
 
     /// Gives the routine a new oid, or that of the one which it replaces.
@@ -76,8 +93,22 @@ record Routines(SchemaEdit edit) {
         SchemaObject old = new ObjectLookup(edit).withNameOf(wanted).orElse(null);
         if (old != null) requireReplaceable(old, wanted, orReplace);
         RoutineDefinition routine = wanted.withOid(old == null ? edit.newId() : old.oid());
-        edit.put(routine);
+ CatalogNamespace before = edit.context().names();
+ edit.put(routine);
+ requireSameCallees(routine, before);
         return routine;
+    }
+
+    /// Stored text leaves out the arguments that have defaults, so another routine of the same name
+    /// can make a call in it ambiguous.
+    private void requireSameCallees(RoutineDefinition routine, CatalogNamespace before) {
+        List<RoutineDefinition> all = edit.catalog().named(RoutineDefinition.class, routine.schemaOid(), routine.name());
+        if (all.size() == 1 || all.stream().flatMap(each -> each.parameters().stream()).allMatch(each -> each.defaultSql() == null)) return;
+        List<ObjectUse> remaining = ObjectUses.in(edit.context().names());
+        for (ObjectUse use : ObjectUses.in(before))
+            if (!remaining.contains(use))
+                throw SqlException.unsupported("a routine that makes a call in " + new ObjectDescriptions(before).of(use.relationOid(), 0) + " ambiguous")
+                        .withHint("Give the routine another name, or write all arguments in that call.");
     }
 
     private static List<SchemaObject.Dependency> dependencies(Stream<Integer> oids, int ownOid) {

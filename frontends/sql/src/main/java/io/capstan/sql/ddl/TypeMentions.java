@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TypeUses;
 import io.capstan.sql.error.SqlErrors;
@@ -27,8 +28,10 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MaterializedQuery;
 import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StatisticsObject;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -83,6 +86,8 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                                         updated(policy.check(), policy),
                                         policy.dependencies());
                         case TriggerDefinition trigger -> updated(trigger);
+ case RoutineDefinition routine -> updated(routine, (RoutineDefinition) old);
+ case StatisticsObject statistics -> updated(statistics);
                         case null, default -> now;
                     };
             if (updated != null && !updated.equals(now)) edit.putUnchecked(updated);
@@ -141,8 +146,9 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                         .forEach(check -> {
                             var _ = DomainConstraints.violationOf(domain, check, edit.context());
                         });
-            if (entry instanceof ViewDefinition view
-                    && names.relation(view) instanceof View relation) {
+            if (entry instanceof RoutineDefinition routine)
+  StandardBody.of(routine).ifPresent(body -> { var _ = body.bind(StandardBody.binder(names), new QueryText(routine.body().text())); });
+ if (entry instanceof ViewDefinition view && names.relation(view) instanceof View relation) {
                 var _ = StatementBinder.forDefinitions(names.forView(relation)).viewQuery(relation);
             }
         } catch (SqlException error) {
@@ -241,6 +247,18 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                 rewritten(condition, binder -> binder.scope("old", columns).and("new", columns)));
     }
 
+    private RoutineDefinition updated(RoutineDefinition routine, RoutineDefinition old) {
+        RoutineDefinition changed = routine.mapDefaults(sql -> rewritten(new StoredExpression(sql, List.of()), StatementBinder::emptyScope).sql());
+        return StandardBody.of(old)
+                .map(body -> changed.withBodyText(rewritten(routine.body().text(), StandardBody.binder(before), body::bind)))
+                .orElse(changed);
+    }
+
+    private StatisticsObject updated(StatisticsObject statistics) {
+        TableDefinition table = before.catalog().table(statistics.tableOid());
+        return statistics.mapExpressions(expression -> rewritten(expression, binder -> binder.scope(table.name(), before.relation(table).columns())));
+    }
+
     private DomainDefinition updated(DomainDefinition domain, DomainDefinition old) {
         UnaryOperator<StoredExpression> rewrite =
                 expression -> rewritten(expression, binder -> DomainConstraints.scope(binder, old));
@@ -271,8 +289,11 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
 
     private String rewritten(
             String sql, Namespace names, BiFunction<StatementBinder, QueryText, Object> binding) {
+        return rewritten(sql, StatementBinder.forDefinitions(names), binding);
+    }
+
+    private String rewritten(String sql, StatementBinder binder, BiFunction<StatementBinder, QueryText, Object> binding) {
         var text = new QueryText(sql);
-        StatementBinder binder = StatementBinder.forDefinitions(names);
         try {
             var _ = binding.apply(binder, text);
         } catch (SqlException _) {

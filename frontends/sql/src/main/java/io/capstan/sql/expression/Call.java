@@ -16,8 +16,9 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     public enum Notation {
         FUNCTION,
         OPERATOR,
-        KEYWORD
-    }
+ KEYWORD,
+ /// In its [KeywordForm], if it has one.
+ STANDARD }
 
     public boolean isInfix(String symbol) {
         return operands.size() == 2 && function.name().equals(symbol) && !function.takesShapes();
@@ -68,7 +69,8 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     public String sql() {
         String name = function.name();
         return switch (notation) {
-            case FUNCTION -> function.sql(operands.stream().map(Expression::sql).toList());
+            case FUNCTION -> plainSql();
+ case STANDARD -> KeywordForm.of(name, function.argumentTypes(), i -> operands.get(i) instanceof Constant(String text, _) ? text : "").map(this::sql).orElseGet(this::plainSql);
             case OPERATOR ->
                     "("
                             + (operands.size() == 1 ? name + " " : "")
@@ -76,5 +78,15 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
                             + ")";
             case KEYWORD -> name.toUpperCase(Locale.ROOT);
         };
+    }
+
+    private String plainSql() {
+        return function.sql(operands.stream().map(Expression::sql).toList());
+    }
+
+    private String sql(KeywordForm form) {
+        var text = new StringBuilder();
+        form.write(text::append, i -> text.append(operands.get(i).sql()));
+        return text.toString();
     }
 }

@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// The expressions that choose one of their operands.
 public sealed interface Conditional extends Expression {
     /// CASE, with one result for each condition.
-    record Case(
-            List<Expression> conditions,
-            List<Expression> results,
-            Expression otherwise,
-            SqlType type)
-            implements Conditional {
+    ///
+    /// @param subject only for the text: in `CASE subject WHEN value`, each condition compares it
+    record Case(List<Expression> conditions, List<Expression> results, Expression otherwise, SqlType type, @Nullable Expression subject) implements Conditional {
+    public Case(List<Expression> conditions, List<Expression> results, Expression otherwise, SqlType type) {
+        this(conditions, results, otherwise, type, null);
+    }
+
         @Override
         public @Nullable Object evaluate(Execution execution) {
             for (int i = 0; i < conditions.size(); i++) {
@@ -39,9 +40,11 @@ public sealed interface Conditional extends Expression {
 
         @Override
         public String sql() {
-            var text = new StringBuilder("CASE");
+            Expression shown = conditions.stream().allMatch(each -> each instanceof Call call && call.isInfix("=")) ? subject : null;
+ var text = new StringBuilder(shown == null ? "CASE" : "CASE " + shown.sql());
             for (int i = 0; i < conditions.size(); i++) {
-                text.append(" WHEN ").append(conditions.get(i).sql());
+                Expression condition = conditions.get(i);
+ text.append(" WHEN ").append((shown == null ? condition : condition.operands().getLast()).sql());
                 text.append(" THEN ").append(results.get(i).sql());
             }
             return text + " ELSE " + otherwise.sql() + " END";

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// arguments to `argumentTypes`. It is immutable, so sessions can share it.
 public record ResolvedCall(
         FunctionDefinition definition, List<SqlType> argumentTypes, SqlType resultType) {
+    /// In stored text it stands for the schema that the extension `pg_trgm` is in.
+    public static final String TRIGRAM_SCHEMA = "pg_trgm";
+
     /// These depend on the session only if the casts of their arguments to text do.
     private static final List<String> CASTING_TO_TEXT =
             List.of("||", "quote_literal", "quote_nullable");
@@ -62,6 +65,10 @@ public record ResolvedCall(
                 definition.body() instanceof UserRoutine.Body body ? body.identity() : null;
         if (routine != null ? routine.isVariadic() : definition.body() instanceof SpreadCall)
             written.add("VARIADIC " + written.removeLast());
+        if (definition.body() instanceof UserRoutine.ScalarBody body && body.written() != null) {
+            List<String> all = written;
+            written = body.written().stream().map(each -> (each.name().isEmpty() ? "" : Identifiers.quote(each.name()) + " => ") + all.get(each.position())).toList();
+        }
         return (routine != null ? routine.sqlName() : extensionPrefix() + Identifiers.quote(name()))
                 + "("
                 + String.join(", ", written)
@@ -70,8 +77,12 @@ public record ResolvedCall(
 
     /// The symbol of an operator, as stored text has it.
     public String operatorSql() {
-        String prefix = extensionPrefix();
+        String prefix = isOfTrigrams() ? TRIGRAM_SCHEMA + "." : extensionPrefix();
         return prefix.isEmpty() ? name() : "OPERATOR(" + prefix + name() + ")";
+    }
+
+    private boolean isOfTrigrams() {
+        return (name().contains("%") || name().contains("<->")) && !(definition.body() instanceof UserRoutine.Body) && argumentTypes.getFirst().is(SqlType.TEXT);
     }
 
     /// In PostgreSQL the functions of `citext` are in its schema. A dump that left the schema out

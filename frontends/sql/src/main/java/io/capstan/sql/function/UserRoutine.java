@@ -25,8 +25,19 @@ public record UserRoutine(
         Identity identity();
     }
 
+    /// An argument as a call writes it: for the parameter at `position`, and with its name unless
+    /// that is empty.
+    public record WrittenArgument(int position, String name) {}
+
     /// Runs a function or procedure in the session.
-    public record ScalarBody(Identity identity) implements FunctionBody.Scalar, Body {
+    ///
+    /// @param written null if the call has all arguments in their order
+    public record ScalarBody(Identity identity, @Nullable List<WrittenArgument> written) implements FunctionBody.Scalar, Body {
+        public ScalarBody(Identity identity) {
+            this(identity, null);
+        }
+
+
         @Override
         public @Nullable Object apply(Arguments arguments) {
             return arguments.context().routines().call(identity.oid(), arguments);

@@ -8,6 +8,7 @@ import io.capstan.sql.syntax.TypeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,8 @@ final class KeywordCallGrammar {
             case "nullif" -> conditional(in, _ -> List.of(expression(in), required(in, ",")));
             case "extract" -> call(in, KeywordCallGrammar::extractArguments);
             case "position" -> call(in, KeywordCallGrammar::positionArguments);
-            case "substring" -> call(in, KeywordCallGrammar::substringArguments);
-            case "overlay" -> call(in, KeywordCallGrammar::overlayArguments);
+            case "substring" -> callOfEitherForm(in, ExpressionGrammar.Context.SUBSTRING, KeywordCallGrammar::substringArguments);
+ case "overlay" -> callOfEitherForm(in, ExpressionGrammar.Context.GENERAL, KeywordCallGrammar::overlayArguments);
             case "trim" -> trim(in);
             case "grouping" -> GroupByGrammar.groupingCall(in);
             case "normalize" ->
@@ -118,6 +119,19 @@ final class KeywordCallGrammar {
         return CallGrammar.builtIn(name.value(), name.position(), in.parenthesized(arguments));
     }
 
+    /// With commas between its arguments it is an ordinary call, which may mean a user's function.
+    private static Expr callOfEitherForm(Tokens in, ExpressionGrammar.Context context, BiFunction<Tokens, Expr, List<Expr>> keywordArguments) {
+        Token name = in.next();
+        QualifiedName plain = QualifiedName.of(name.value(), name.position());
+        return in.parenthesized(_ -> {
+            if (in.at(")")) return Expr.FunctionCall.of(plain, List.of());
+            Expr first = expression(in, context);
+            return in.atAny(",", ")")
+                    ? Expr.FunctionCall.of(plain, in.listAfter(first, ",", ExpressionGrammar::expression))
+                    : CallGrammar.builtIn(name.value(), name.position(), keywordArguments.apply(in, first));
+        });
+    }
+
     private static List<Expr> extractArguments(Tokens in) {
         boolean identifier = in.current().isLabel() && in.current().keyword() == null;
         Token field =
@@ -135,11 +149,7 @@ final class KeywordCallGrammar {
         return List.of(ExpressionGrammar.restricted(in), part);
     }
 
-    private static List<Expr> substringArguments(Tokens in) {
-        if (in.at(")")) {
-            return List.of();
-        }
-        Expr text = expression(in, ExpressionGrammar.Context.SUBSTRING);
+    private static List<Expr> substringArguments(Tokens in, Expr text) {
         if (in.accept("similar")) {
             return List.of(text, expression(in), required(in, "escape"));
         }
@@ -147,13 +157,8 @@ final class KeywordCallGrammar {
             Expr start = expression(in);
             return in.accept("for") ? List.of(text, start, expression(in)) : List.of(text, start);
         }
-        return in.at("for")
-                ? substringFor(in, text)
-                : in.listAfter(text, ",", ExpressionGrammar::expression);
-    }
-
-    private static List<Expr> substringFor(Tokens in, Expr text) {
-        int position = in.next().position();
+        int position = in.position();
+ in.expect("for");
         Expr length = expression(in);
         if (in.accept("from")) {
             return List.of(text, expression(in), length);
@@ -165,14 +170,8 @@ final class KeywordCallGrammar {
                 new Expr.Cast(length, integer, length.position()));
     }
 
-    private static List<Expr> overlayArguments(Tokens in) {
-        if (in.at(")")) {
-            return List.of();
-        }
-        Expr text = expression(in);
-        if (!in.accept("placing")) {
-            return in.listAfter(text, ",", ExpressionGrammar::expression);
-        }
+    private static List<Expr> overlayArguments(Tokens in, Expr text) {
+ in.expect("placing");
         Expr replacement = expression(in);
         Expr start = required(in, "from");
         return in.accept("for")

@@ -15,8 +15,10 @@ public final class StoredNames {
         RELATION,
         TYPE,
         FUNCTION,
-        COLLATION,
-        TEXT_SEARCH_CONFIGURATION;
+        OPERATOR,
+ COLLATION,
+ TEXT_SEARCH_DICTIONARY,
+ TEXT_SEARCH_CONFIGURATION;
 
         public boolean fits(SchemaObjectKind kind) {
             return this != RELATION
@@ -45,17 +47,26 @@ public final class StoredNames {
         return names.result.append(text, names.copied, text.length()).toString();
     }
 
+    public static String operator(String schema, String symbol) {
+        return "OPERATOR(" + Identifiers.quote(schema) + "." + symbol + ")";
+    }
+
     private void visit(int first) {
         Token token = tokens.get(first);
         if (token.kind() == Token.Kind.STRING && isAt(first + 1, "::")) {
             if (isAt(first + 2, "regclass")) visitLiteral(token, Use.RELATION);
-            if (isAt(first + 2, "regconfig")) visitLiteral(token, Use.TEXT_SEARCH_CONFIGURATION);
+            if (isAt(first + 2, "regdictionary")) visitLiteral(token, Use.TEXT_SEARCH_DICTIONARY);
+ if (isAt(first + 2, "regconfig")) visitLiteral(token, Use.TEXT_SEARCH_CONFIGURATION);
         }
-        if (!token.isLabel() || isAt(first - 1, ".")) return;
+        if (isAt(first, "operator") && isAt(first + 1, "(") && isAt(first + 3, ".") && isAt(first + 5, ")")) {
+            var name = new QualifiedName(null, tokens.get(first + 2).value(), tokens.get(first + 4).value(), token.position());
+            replacement.apply(Use.OPERATOR, name).ifPresent(sql -> put(token, tokens.get(first + 5), sql));
+            return;
+        }
+        if (!token.isLabel() || isAt(first - 1, ".") || isAt(first - 1, "into")) return;
         int last = isAt(first + 1, ".") && first + 2 < tokens.size() ? first + 2 : first;
         Use use =
-                isAt(first - 1, "::")
-                        ? Use.TYPE
+                isAt(first - 1, "::") || (last > first && followsColumnName(first)) ? Use.TYPE
                         : isAt(first - 1, "collate")
                                 ? Use.COLLATION
                                 : isAt(last + 1, "(") ? Use.FUNCTION : null;
@@ -69,6 +80,11 @@ public final class StoredNames {
                         tokens.get(last).value(),
                         token.position());
         replacement.apply(use, name).ifPresent(sql -> put(token, tokens.get(last), sql));
+    }
+
+    /// As in the list of columns of a function that returns records.
+    private boolean followsColumnName(int index) {
+        return (isAt(index - 2, "(") || isAt(index - 2, ",")) && tokens.get(index - 1).isName();
     }
 
     private void visitLiteral(Token literal, Use use) {

@@ -64,7 +64,7 @@ final class WindowGrammar {
                     "frame starting from following row cannot end with current row", startPosition);
         }
         checkEnd(start.kind(), end.kind(), endPosition);
-        return new Window.Frame(unit, start, end, exclusion(in));
+        return new Window.Frame(unit, between, start, end, exclusion(in));
     }
 
     private static void checkEnd(BoundKind start, BoundKind end, int position) {

@@ -7,6 +7,7 @@ import io.capstan.sql.type.SqlType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,5 +128,11 @@ public record DomainDefinition(
                                 Stream.of(check))
                         .sorted(Comparator.comparingInt(CheckConstraint::oid))
                         .toList());
+    }
+
+    @Override
+    public DomainDefinition mapSql(UnaryOperator<String> change) {
+        return withDefault(defaultValue == null ? null : defaultValue.mapSql(change))
+                .with(checks.stream().map(check -> check.withCondition(check.condition().mapSql(change))).toList());
     }
 }

@@ -87,23 +87,8 @@ public record RoutineDefinition(
 
     @Override
     public RoutineDefinition mapSql(UnaryOperator<String> change) {
-        List<Parameter> changed =
-                parameters.stream()
-                        .map(old ->
-                                old.defaultSql() == null
-                                        ? old
-                                        : new Parameter(
-                                                old.name(),
-                                                old.mode(),
-                                                old.type(),
-                                                change.apply(old.defaultSql())))
-                        .toList();
-        Body code =
-                body.language() == Language.STANDARD
-                        ? new Body(body.language(), change.apply(body.text()))
-                        : body;
-        return new RoutineDefinition(
-                oid, schemaOid, name, kind, changed, result, returnsSet, code, options, uses);
+        RoutineDefinition changed = mapDefaults(change);
+        return body.language() == Language.STANDARD ? changed.withBodyText(change.apply(body.text())) : changed;
     }
 
     public boolean isProcedure() {
@@ -186,6 +171,15 @@ public record RoutineDefinition(
                         : new Body(body.language(), body.text(), aggregation.mapTypes(mapped)),
                 options,
                 uses);
+    }
+
+    public RoutineDefinition withBodyText(String text) {
+        return with(parameters, new Body(body.language(), text, body.aggregation()), uses);
+    }
+
+    public RoutineDefinition mapDefaults(UnaryOperator<String> change) {
+        return with(parameters.stream().map(old -> old.defaultSql() == null ? old
+                : new Parameter(old.name(), old.mode(), old.type(), change.apply(old.defaultSql()))).toList(), body, uses);
     }
 
     public RoutineDefinition withOid(int newOid) {

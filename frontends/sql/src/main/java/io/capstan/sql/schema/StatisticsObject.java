@@ -94,4 +94,9 @@ public record StatisticsObject(
                 kinds,
                 target);
     }
+
+    @Override
+    public StatisticsObject mapSql(UnaryOperator<String> change) {
+        return mapExpressions(expression -> expression.mapSql(change));
+    }
 }

@@ -5,6 +5,7 @@ import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.RoutineTypes;
+import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.binder.UpdatableView;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.function.DeclaredType;
@@ -19,8 +20,11 @@ import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -33,6 +37,7 @@ import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
+import io.capstan.sql.table.PolicyNamespace;
 import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.write.DomainConstraints;
@@ -145,6 +150,18 @@ final class SessionValues
         CatalogNamespace names = context.names();
         return ExplicitViewText.printed(
                 (View) names.relation(view), view.sql(), names, pretty, wrapColumn);
+    }
+
+    @Override
+    public Optional<String> bodyText(RoutineDefinition routine) {
+        return StandardBody.of(routine).map(body -> body.shown(context.names()));
+    }
+
+    @Override
+    public String conditionText(RowPolicy policy, String storedSql) {
+        CatalogNamespace names = context.names();
+        return ExplicitViewText.condition(names.relation(names.catalog().table(policy.parentOid())), storedSql,
+                new PolicyNamespace(names.withoutSearchPath(), Need.IN_POLICY), names);
     }
 
     @Override

@@ -23,7 +23,9 @@ public sealed interface Window {
     record Definition(String name, Specification specification) {}
 
     /// A frame clause. The parser has checked the order of the bounds.
-    record Frame(Unit unit, Bound start, Bound end, Exclusion exclusion) {}
+    ///
+ /// @param between whether the end is written
+ record Frame(Unit unit, boolean between, Bound start, Bound end, Exclusion exclusion) {}
 
     /// One end of a frame; only PRECEDING and FOLLOWING have an offset.
     record Bound(BoundKind kind, @Nullable Expr offset) {}

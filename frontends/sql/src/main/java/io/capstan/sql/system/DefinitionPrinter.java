@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.parser.CaseLayout;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.StoredExpressions;
@@ -19,7 +20,7 @@ import java.util.stream.IntStream;
 record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
     String expression(String stored) {
         String shown = new ShownNames(objects).in(stored);
-        return pretty ? StoredExpressions.withoutRedundantParentheses(shown) : shown;
+        return CaseLayout.of(pretty ? StoredExpressions.withoutRedundantParentheses(shown) : shown);
     }
 
     String index(RelationInfo.Index index) {

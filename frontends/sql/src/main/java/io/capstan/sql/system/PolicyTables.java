@@ -19,6 +19,7 @@ import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `pg_policy`, `pg_policies` and `row_security_active`.
 final class PolicyTables {
@@ -50,6 +51,10 @@ final class PolicyTables {
         return objects.catalog().objects(RowPolicy.class).stream();
     }
 
+    private static @Nullable String shown(CatalogObjects objects, RowPolicy policy, @Nullable String condition) {
+        return condition == null ? null : new ShownNames(objects).in(objects.session().conditionText(policy, condition));
+    }
+
     private static SystemTable<?> pgPolicy() {
         return inPgCatalog(
                         "pg_policy",
@@ -64,8 +69,8 @@ final class PolicyTables {
                         "polroles",
                         OID.array(),
                         row -> row.roles().stream().map(RoleGraph::oid).toList())
-                .column("polqual", SqlType.PG_NODE_TREE, RowPolicy::using)
-                .column("polwithcheck", SqlType.PG_NODE_TREE, RowPolicy::check)
+                .lookup("polqual", SqlType.PG_NODE_TREE, (objects, row) -> shown(objects, row, row.using()))
+                .lookup("polwithcheck", SqlType.PG_NODE_TREE, (objects, row) -> shown(objects, row, row.check()))
                 .build();
     }
 
@@ -97,8 +102,8 @@ final class PolicyTables {
                                         .sorted()
                                         .toList())
                 .column("cmd", TEXT, row -> Objects.toString(row.privilege(), "ALL"))
-                .column("qual", TEXT, RowPolicy::using)
-                .column("with_check", TEXT, RowPolicy::check)
+                .lookup("qual", TEXT, (objects, row) -> shown(objects, row, row.using()))
+                .lookup("with_check", TEXT, (objects, row) -> shown(objects, row, row.check()))
                 .build();
     }
 }

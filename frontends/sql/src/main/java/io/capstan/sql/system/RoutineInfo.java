@@ -183,9 +183,7 @@ record RoutineInfo(CatalogObjects objects, RoutineDefinition definition) impleme
     }
 
     Optional<String> standardBody() {
-        return Optional.of(definition.body())
-                .filter(body -> body.language() == Language.STANDARD)
-                .map(RoutineDefinition.Body::text);
+        return objects.session().bodyText(definition).map(new ShownNames(objects)::in);
     }
 
     /// The text of `pg_get_functiondef`.

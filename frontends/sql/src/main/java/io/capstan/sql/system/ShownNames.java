@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
 import io.capstan.sql.parser.TypeText;
@@ -10,6 +11,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// `public`.
 record ShownNames(CatalogObjects objects) {
     String in(String stored) {
-        return TypeText.withShortOperators(
-                StoredNames.replace(stored, this::name),
-                schema -> objects.session().searchPath().contains(schema));
+        return StoredNames.replace(stored, this::name);
     }
 
     /// The relations that the expression names in constants, as in `nextval('ids'::regclass)`.
@@ -47,10 +47,20 @@ record ShownNames(CatalogObjects objects) {
                                             ? Optional.empty()
                                             : relation(name).map(objects::shortName));
             case FUNCTION -> object(SchemaObjectKind.FUNCTION, name);
-            case COLLATION -> object(SchemaObjectKind.COLLATION, name);
+            case OPERATOR -> Optional.of(operator(name));
+ case TEXT_SEARCH_DICTIONARY -> object(SchemaObjectKind.TEXT_SEARCH_DICTIONARY, name);
+ case COLLATION -> object(SchemaObjectKind.COLLATION, name);
             case TEXT_SEARCH_CONFIGURATION ->
                     object(SchemaObjectKind.TEXT_SEARCH_CONFIGURATION, name);
         };
+    }
+
+    /// An operator with a schema is a user's, or belongs to an extension that may have moved since.
+    private String operator(QualifiedName name) {
+        String written = Objects.requireNonNull(name.schema());
+        String schema = has(written, SchemaObjectKind.OPERATOR, name.name()) ? written
+                : extensionSchema(written.equals(ResolvedCall.TRIGRAM_SCHEMA) ? "similarity" : "citext");
+        return schema == null || objects.session().searchPath().contains(schema) ? name.name() : StoredNames.operator(schema, name.name());
     }
 
     private Optional<RelationInfo> relation(QualifiedName name) {

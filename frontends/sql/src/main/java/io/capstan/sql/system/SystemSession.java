@@ -8,6 +8,8 @@ import io.capstan.sql.partition.PartitionText;
 import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -103,6 +105,12 @@ public interface SystemSession extends TypeContext {
 
     /// The query of a view, written so that it would mean the same if this session ran it.
     String queryText(ViewDefinition view, boolean pretty, int wrapColumn);
+
+    /// The same for a routine's body, if it is written with RETURN or BEGIN ATOMIC.
+    Optional<String> bodyText(RoutineDefinition routine);
+
+    /// The same for a condition of a policy.
+    String conditionText(RowPolicy policy, String storedSql);
 
     /// The positions of the columns that a write to the view can assign; nothing if it is not
     /// updatable.

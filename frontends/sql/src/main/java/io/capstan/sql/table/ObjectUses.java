@@ -14,6 +14,7 @@ import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StatisticsObject;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -106,6 +107,12 @@ public final class ObjectUses {
         var uses = new ObjectUses(names);
         uses.addQuery(view);
         return uses.found.stream().map(ObjectUse::usedOid).toList();
+    }
+
+    /// The oids of the objects that the expressions of a statistics object use.
+    public static List<Integer> ofStatistics(CatalogNamespace names, StatisticsObject statistics) {
+        TableDefinition table = names.catalog().table(statistics.tableOid());
+        return statistics.expressions().stream().flatMap(expression -> new ObjectUses(names).usedBy(table, expression).stream()).toList();
     }
 
     private void addExpressions(TableDefinition table) {
