@@ -2,6 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
+import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.SqlDatabase;
 import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.row.SavedRow;
@@ -9,8 +10,10 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TablePartitions;
@@ -46,7 +49,9 @@ final class DatabaseRestore {
         if (complete.stage() == StoredCatalog.Stage.OVERWRITING)
             throw new BackupException(
                     "%s was saved in the middle of a restore; use another backup or time", name);
-        present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
+        if (NewFormats.areUsedIn(complete.catalog()) && Snapshot.clusterVersion(client) < Feature.SQL_OBJECTS.since())
+ throw new BackupException("%s has SQL objects that need cluster version %d; nothing was changed. Finish the upgrade first", name, Feature.SQL_OBJECTS.since());
+ present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);
         warnings.addAll(partial.warnings());
@@ -94,7 +99,7 @@ final class DatabaseRestore {
                 Math.max(old.lastColumnNumber(), now.lastColumnNumber()),
                 old.allIndexes(),
                 old.checks(),
-                old.foreignKeys());
+                old.foreignKeys()).with(old.traits());
     }
 
     /// Whether the rows of this key-value table are to be restored.

@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.QueryText;
+import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CatalogEntry;
@@ -39,10 +40,11 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
         List<Statement> statements = Parser.parseStandardBody(text.source());
         StatementBinder inBody = binder.withVariables(this);
         for (Statement statement : statements) {
-            var _ = statement instanceof Query query ? inBody.columnsOf(query) : DmlQueries.bind(statement, inBody);
-        }
-        return statements;
-    }
+            var _ = columnsOf(statement, inBody); } return statements; }
+
+ /// Binds a query or a change of rows without planning it.
+ public static List<OutputColumn> columnsOf(Statement statement, StatementBinder binder) {
+ return statement instanceof Query query ? binder.columnsOf(query) : DmlQueries.bind(statement, binder).columns(); }
 
     public boolean isValid(Namespace names) {
         try {

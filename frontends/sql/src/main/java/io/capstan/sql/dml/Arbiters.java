@@ -25,7 +25,9 @@ import java.util.regex.Pattern;
 
 /// Finds the unique indexes that an ON CONFLICT clause means. Expressions are compared by their
 /// canonical text.
-final class Arbiters {
+public final class Arbiters {
+ private static final String NO_INDEX = "there is no unique or exclusion constraint matching the ON CONFLICT specification";
+
     private static final Pattern JSON_SUBSCRIPT =
             Pattern.compile(
                     " #> ARRAY\\[(?:\\((\\d++|'-\\d++'::integer)\\)::text|('-?\\d++'::text))]\\)");
@@ -78,9 +80,9 @@ final class Arbiters {
         if (!matching.isEmpty()) return matching;
         throw new SqlException(
                 SqlState.INVALID_COLUMN_REFERENCE,
-                "there is no unique or exclusion constraint matching the ON CONFLICT"
-                        + " specification");
-    }
+                NO_INDEX); }
+
+ public static boolean isMissingIndex(SqlException error) { return NO_INDEX.equals(error.getMessage()); }
 
     private static List<IndexDefinition> matching(
             TableDefinition table, Set<String> keys, Expression condition, RowScope scope) {

@@ -1,6 +1,12 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.parser.StoredNames;
+import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.TypeNames;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Tells which catalog entries need cluster version 12, because an older node could not read them.
 public final class NewFormats {
@@ -11,15 +17,55 @@ public final class NewFormats {
                     1033, 1042, 1043, 1082, 1083, 1114, 1184, 1186, 1700, 2202, 2205, 2206, 2249,
                     2278, 2279, 2950, 3802, 4089, 4096);
 
-    private NewFormats() {}
+    private static final List<String> EARLIER_COLLATIONS = List.of("default", "C", "POSIX", "ucs_basic");
+
+ private NewFormats() {}
 
     public static boolean areUsedBy(CatalogEntry entry) {
         return switch (entry) {
             case SchemaObject _ -> true;
-            case TableDefinition table -> anyIsNew(table.columns());
-            case ViewDefinition view -> anyIsNew(view.columns());
+            case TableDefinition table -> anyIsNew(table.columns()) || expressionsOf(table).anyMatch(each -> namesNew(each.sql()));
+ case ViewDefinition view -> anyIsNew(view.columns()) || namesNew(view.sql());
             case SequenceDefinition _, SchemaDefinition _, ObjectComment _ -> false;
         };
+    }
+
+    /// Whether a cluster below version 12 could not hold the catalog.
+    public static boolean areUsedIn(SqlCatalog catalog) {
+        return catalog.entries().stream().anyMatch(NewFormats::areUsedBy) || catalog.tables().stream().anyMatch(NewFormats::needsTraits) || catalog.views().stream().anyMatch(view -> !ObjectProperty.STORAGE_OPTIONS.of(catalog, view.oid()).isEmpty());
+    }
+
+    public static boolean needsTraits(TableDefinition table) {
+        return !table.traits().equals(TableTraits.NONE)
+                || table.allIndexes().stream().anyMatch(IndexDefinition::isCheckedLater)
+                || table.allIndexes().stream()
+                        .flatMap(index -> index.parts().stream())
+                        .anyMatch(part -> !part.operatorClass().equals(OperatorClass.ORDERED))
+                || table.columns().stream()
+                        .anyMatch(column -> column.type().kind() == TypeKind.TID);
+    }
+
+    private static Stream<StoredExpression> expressionsOf(TableDefinition table) {
+        List<StoredExpression> all = new ArrayList<>();
+        table.checks().forEach(check -> all.add(check.condition()));
+        for (TableColumn column : table.columns()) {
+            if (column.defaultValue() instanceof ColumnDefault.Value value) all.add(value.expression());
+            if (column.defaultValue() instanceof ColumnDefault.Generated generated) all.add(generated.expression());
+        }
+        for (IndexDefinition index : table.allIndexes()) {
+            var _ = index.mapExpressions(expression -> { all.add(expression); return expression; });
+        }
+        return all.stream();
+    }
+
+    /// An older node could not bind the text, and so could not use its table or view.
+    private static boolean namesNew(String sql) {
+        return !sql.equals(StoredNames.replace(sql, (use, name) -> isNew(use, name.name()) ? Optional.of("") : Optional.empty()));
+    }
+
+    private static boolean isNew(StoredNames.Use use, String name) {
+        return use == StoredNames.Use.COLLATION ? !EARLIER_COLLATIONS.contains(name)
+                : use == StoredNames.Use.TYPE && TypeNames.find(name).filter(type -> !type.isArray() && !EARLIER_TYPES.contains(type.oid())).isPresent();
     }
 
     private static boolean anyIsNew(List<TableColumn> columns) {

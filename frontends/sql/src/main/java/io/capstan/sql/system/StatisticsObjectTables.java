@@ -80,14 +80,13 @@ final class StatisticsObjectTables {
         return Stream.concat(
                         statistics.columns().stream()
                                 .map(number -> Identifiers.quote(table.column(number).name())),
-                        statistics.expressions().stream().map(StatisticsObjectTables::key))
+                        statistics.expressions().stream().map(each -> key(objects, each)))
                 .collect(Collectors.joining(", "));
     }
 
-    private static String key(StoredExpression expression) {
+    private static String key(CatalogObjects objects, StoredExpression expression) {
         Expr parsed = Parser.parseExpression(expression.sql());
         return parsed instanceof Expr.FunctionCall || parsed instanceof Expr.Conditional
-                ? expression.sql()
-                : "(" + StoredExpressions.withoutRedundantParentheses(expression.sql()) + ")";
+                ? new DefinitionPrinter(objects, false).expression(expression.sql()) : "(" + new DefinitionPrinter(objects, true).expression(expression.sql()) + ")";
     }
 }

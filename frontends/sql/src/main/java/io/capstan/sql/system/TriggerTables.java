@@ -316,9 +316,7 @@ final class TriggerTables {
         if (condition != null)
             sql.add(
                     "WHEN ("
-                            + (pretty
-                                    ? StoredExpressions.withoutRedundantParentheses(condition.sql())
-                                    : condition.sql())
+                            + new DefinitionPrinter(objects, pretty).expression(condition.sql())
                             + ")");
         return sql.add(callSql(objects, action)).toString();
     }

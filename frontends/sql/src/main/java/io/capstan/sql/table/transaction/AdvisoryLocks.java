@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.sql.error.SqlErrors;
@@ -136,8 +137,10 @@ public final class AdvisoryLocks {
     /// Returns false if another session is in the way and `waits` is false.
     public boolean lock(
             Bytes name, LockMode mode, Scope scope, boolean waits, SqlTransaction transaction) {
-        HeldLock lock = held.get(name);
-        limit.beginWaitWithLocks(
+        // An older node would not remove the owner row of a shared holder that has lost its lock.
+ if (mode == LockMode.SHARED) database.store().require(Feature.SQL_OBJECTS, "a shared advisory lock");
+ HeldLock lock = held.get(name);
+ limit.beginWaitWithLocks(
                 transaction.blocksOthers() || !held.isEmpty() ? database.unixMicros() : null);
         if (lock == null || lock.lost) lock = acquire(name, mode, waits);
         else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;

@@ -59,7 +59,7 @@ final class CatalogDifference {
             Set<Integer> onlineOids) {
         SqlCatalog after = withVersions(before, edited, database.versionAfter(before), onlineOids);
         for (TableDefinition table : edited.tables()) {
-            if (needsTraits(table) && !table.equals(before.entry(table.oid()).orElse(null)))
+            if (NewFormats.needsTraits(table) && !table.equals(before.entry(table.oid()).orElse(null)))
                 database.store()
                         .require(
                                 Feature.TABLE_TRAITS,
@@ -81,16 +81,6 @@ final class CatalogDifference {
         transaction.put(
                 database.keyspace(), StorageKeys.CATALOG_VERSION, Bytes.ofLong(after.version()));
         return after;
-    }
-
-    private static boolean needsTraits(TableDefinition table) {
-        return !table.traits().equals(TableTraits.NONE)
-                || table.allIndexes().stream().anyMatch(IndexDefinition::isCheckedLater)
-                || table.allIndexes().stream()
-                        .flatMap(index -> index.parts().stream())
-                        .anyMatch(part -> !part.operatorClass().equals(OperatorClass.ORDERED))
-                || table.columns().stream()
-                        .anyMatch(column -> column.type().kind() == TypeKind.TID);
     }
 
     private static SqlCatalog withVersions(
