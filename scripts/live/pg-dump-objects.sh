@@ -28,6 +28,12 @@ pg_restore --exit-on-error -1 -d "$here/copied" "$work/archive"
 same_dumps "$there/reference" "$here/copied"
 said "Capstan to Capstan, in one transaction"
 
+# The rows of a table arrive before those that they refer to, and would fire its triggers.
+pg_dump --schema-only "$here/imported" | load "$here/filled"
+pg_restore --exit-on-error --data-only --disable-triggers -d "$here/filled" "$work/archive"
+same_dumps "$there/reference" "$here/filled" --data-only
+said "only the rows, with --disable-triggers"
+
 grep -v "^CREATE ROLE" "$work/source.sql" | load "$here/native" # the roles are there already
 same_dumps "$there/source" "$here/native" --schema-only
 pg_dump "$here/native" | load "$there/exported"

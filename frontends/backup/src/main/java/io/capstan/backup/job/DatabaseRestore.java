@@ -49,9 +49,12 @@ final class DatabaseRestore {
         if (complete.stage() == StoredCatalog.Stage.OVERWRITING)
             throw new BackupException(
                     "%s was saved in the middle of a restore; use another backup or time", name);
-        if (NewFormats.areUsedIn(complete.catalog()) && Snapshot.clusterVersion(client) < Feature.SQL_OBJECTS.since())
- throw new BackupException("%s has SQL objects that need cluster version %d; nothing was changed. Finish the upgrade first", name, Feature.SQL_OBJECTS.since());
- present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
+        if (NewFormats.areUsedIn(complete.catalog())
+                && Snapshot.clusterVersion(client) < Feature.SQL_OBJECTS.since())
+            throw new BackupException(
+                    "%s has SQL objects that need cluster version %d; nothing was changed. Finish the upgrade first",
+                    name, Feature.SQL_OBJECTS.since());
+        present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);
         warnings.addAll(partial.warnings());
@@ -90,16 +93,17 @@ final class DatabaseRestore {
     /// The rows may have values of later columns, whose numbers must not be given out again.
     private static TableDefinition withRowsOf(TableDefinition now, TableDefinition old) {
         return new TableDefinition(
-                old.oid(),
-                old.schemaOid(),
-                old.name(),
-                old.version(),
-                old.storage().withId(now.storage().id()),
-                old.columns(),
-                Math.max(old.lastColumnNumber(), now.lastColumnNumber()),
-                old.allIndexes(),
-                old.checks(),
-                old.foreignKeys()).with(old.traits());
+                        old.oid(),
+                        old.schemaOid(),
+                        old.name(),
+                        old.version(),
+                        old.storage().withId(now.storage().id()),
+                        old.columns(),
+                        Math.max(old.lastColumnNumber(), now.lastColumnNumber()),
+                        old.allIndexes(),
+                        old.checks(),
+                        old.foreignKeys())
+                .with(old.traits());
     }
 
     /// Whether the rows of this key-value table are to be restored.

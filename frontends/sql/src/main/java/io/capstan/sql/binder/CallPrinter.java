@@ -1,13 +1,9 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.error.SqlException;
-import io.capstan.sql.expression.Call;
-import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.KeywordForm;
 import io.capstan.sql.function.RoutineMatch;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.syntax.Window;
 import io.capstan.sql.type.SqlType;
@@ -21,8 +17,11 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
         DefinitionLayout out = queries.out;
         List<SqlType> types = argumentTypes(call);
         if (writeKeywordForm(call, types)) return;
- boolean zipsArrays = call.name().name().equals("unnest") && types.size() > 1;
- out.write((zipsArrays ? "UNNEST" : name(call)) + (call.distinct() ? "(DISTINCT " : "(") + (call.star() ? "*" : ""));
+        boolean zipsArrays = call.name().name().equals("unnest") && types.size() > 1;
+        out.write(
+                (zipsArrays ? "UNNEST" : name(call))
+                        + (call.distinct() ? "(DISTINCT " : "(")
+                        + (call.star() ? "*" : ""));
         out.list(arguments(call, types), ", ", PrintedExpression::write);
         if (!call.orderBy().isEmpty())
             order(call.withinGroup() ? ") WITHIN GROUP (ORDER BY " : " ORDER BY ", call.orderBy());
@@ -45,8 +44,10 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
     /// A user's function is named with its schema.
     private String name(Expr.FunctionCall call) {
         QueryMeaning.Callee callee = queries.meaning.callees.get(call);
-        if (callee != null && callee.match() != null) return callee.match().routine().identity().sqlName();
-        return (callee == null ? "" : callee.function().extensionPrefix()) + Identifiers.quote(call.name().name());
+        if (callee != null && callee.match() != null)
+            return callee.match().routine().identity().sqlName();
+        return (callee == null ? "" : callee.function().extensionPrefix())
+                + Identifiers.quote(call.name().name());
     }
 
     /// The last arguments of a user's variadic function are shown as the array that it gets.
@@ -56,14 +57,20 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
         List<PrintedExpression> single = new ArrayList<>();
         List<PrintedExpression> elements = new ArrayList<>();
         for (int i = 0; i < types.size(); i++)
-            (match != null && match.isElement(i) ? elements : single).add(argument(call.arguments().get(i), types.get(i)));
+            (match != null && match.isElement(i) ? elements : single)
+                    .add(argument(call.arguments().get(i), types.get(i)));
         if (!elements.isEmpty()) single.add(expressions.enclosed("VARIADIC ARRAY[", elements, "]"));
         return single;
     }
 
     private PrintedExpression argument(Expr argument, SqlType type) {
         return argument instanceof Expr.NamedArgument named
-                ? expressions.enclosed(named.isVariadicMark() ? "VARIADIC " : Identifiers.quote(named.name()) + " => ", List.of(argument(named.value(), type)), "")
+                ? expressions.enclosed(
+                        named.isVariadicMark()
+                                ? "VARIADIC "
+                                : Identifiers.quote(named.name()) + " => ",
+                        List.of(argument(named.value(), type)),
+                        "")
                 : expressions.converted(argument, type);
     }
 
@@ -71,30 +78,51 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
     private List<SqlType> argumentTypes(Expr.FunctionCall call) {
         List<SqlType> given = call.arguments().stream().map(expressions::type).toList();
         if (call.withinGroup() && call.name().name().startsWith("percentile_"))
-            return given.stream().map(type -> type.isArray() ? SqlType.FLOAT8.array() : SqlType.FLOAT8).toList();
+            return given.stream()
+                    .map(type -> type.isArray() ? SqlType.FLOAT8.array() : SqlType.FLOAT8)
+                    .toList();
         QueryMeaning.Callee callee = queries.meaning.callees.get(call);
         if (callee == null) return given;
         List<SqlType> wanted = callee.function().argumentTypes();
         RoutineMatch match = callee.match();
         if (match != null)
             return IntStream.range(0, given.size())
-                    .mapToObj(i -> match.isElement(i) ? wanted.getLast().element() : wanted.get(match.positions().get(i)))
+                    .mapToObj(i ->
+                            match.isElement(i)
+                                    ? wanted.getLast().element()
+                                    : wanted.get(match.positions().get(i)))
                     .toList();
-        boolean hasNames = call.arguments().stream().anyMatch(each -> each instanceof Expr.NamedArgument named && !named.isVariadicMark());
+        boolean hasNames =
+                call.arguments().stream()
+                        .anyMatch(each ->
+                                each instanceof Expr.NamedArgument named
+                                        && !named.isVariadicMark());
         return hasNames || wanted.size() < given.size() ? given : wanted.subList(0, given.size());
     }
 
     private boolean writeKeywordForm(Expr.FunctionCall call, List<SqlType> types) {
         List<Expr> arguments = call.arguments();
-        if (!"pg_catalog".equals(call.name().schema()) || isWritten(call.position(), "pg_catalog")) return false;
-        KeywordForm form = KeywordForm.of(call.name().name(), types,
-                i -> arguments.get(i) instanceof Expr.StringLiteral literal ? literal.value() : "").orElse(null);
+        if (!"pg_catalog".equals(call.name().schema()) || isWritten(call.position(), "pg_catalog"))
+            return false;
+        KeywordForm form =
+                KeywordForm.of(
+                                call.name().name(),
+                                types,
+                                i ->
+                                        arguments.get(i) instanceof Expr.StringLiteral literal
+                                                ? literal.value()
+                                                : "")
+                        .orElse(null);
         if (form == null) return false;
-        form.write(queries.out::write, index -> {
-            PrintedExpression argument = expressions.typed(arguments.get(index), types.get(index));
-            if (call.name().name().equals("timezone")) expressions.operand(argument, PrintedExpression.Shape.OTHER, "", true);
-            else argument.write();
-        });
+        form.write(
+                queries.out::write,
+                index -> {
+                    PrintedExpression argument =
+                            expressions.typed(arguments.get(index), types.get(index));
+                    if (call.name().name().equals("timezone"))
+                        expressions.operand(argument, PrintedExpression.Shape.OTHER, "", true);
+                    else argument.write();
+                });
         return true;
     }
 
@@ -141,7 +169,7 @@ record CallPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
 
     private void frame(Window.Frame frame) {
         bound(frame.unit() + (frame.between() ? " BETWEEN " : " "), frame.start());
- if (frame.between()) bound(" AND ", frame.end());
+        if (frame.between()) bound(" AND ", frame.end());
         if (frame.exclusion() != Window.Exclusion.NO_OTHERS)
             queries.out.write(" EXCLUDE " + QueryPrinter.words(frame.exclusion()));
     }

@@ -1,38 +1,24 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Namespace;
-import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
-import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Prints the clauses that group, order, limit and lock the rows of a query, for a [QueryPrinter].
 final class ClausePrinter {
-    
+
     private final QueryMeaning meaning;
     private final DefinitionLayout out;
     private final PrintedNames names;
     private final ExpressionPrinter expressions;
 
     ClausePrinter(QueryPrinter queries) {
-        
+
         this.meaning = queries.meaning;
         this.out = queries.out;
         this.names = queries.tables;
@@ -59,7 +45,8 @@ final class ClausePrinter {
         }
     }
 
-    private void groupingSet(Expr.GroupingSet set, Query.Body body, List<QueryPrinter.Target> targets) {
+    private void groupingSet(
+            Expr.GroupingSet set, Query.Body body, List<QueryPrinter.Target> targets) {
         boolean isSets = set.kind() == Expr.GroupingKind.SETS;
         boolean isEmpty =
                 isSets && set.elements().equals(List.of(new Expr.Row(List.of(), set.position())));
@@ -135,12 +122,7 @@ final class ClausePrinter {
         if (!locking.tables().isEmpty()
                 && locking.tables().stream().noneMatch(name -> name.name().equals(table.name())))
             return;
-        out.clause(
-                0,
-                " FOR "
-                        + QueryPrinter.words(locking.strength())
-                        + " OF "
-                        + names.of(item));
+        out.clause(0, " FOR " + QueryPrinter.words(locking.strength()) + " OF " + names.of(item));
         if (locking.waitPolicy() != Query.WaitPolicy.WAIT)
             out.write(" " + QueryPrinter.words(locking.waitPolicy()));
     }
@@ -157,7 +139,11 @@ final class ClausePrinter {
                             + " SET "
                             + Identifiers.quote(search.sequence()));
         if (cycle == null) return;
-        out.write(" CYCLE " + QueryPrinter.quoted(cycle.columns()) + " SET " + Identifiers.quote(cycle.mark()));
+        out.write(
+                " CYCLE "
+                        + QueryPrinter.quoted(cycle.columns())
+                        + " SET "
+                        + Identifiers.quote(cycle.mark()));
         if (!(cycle.found() instanceof Expr.BooleanLiteral found && found.value())) {
             expressions
                     .enclosed(

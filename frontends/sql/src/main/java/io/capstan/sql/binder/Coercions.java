@@ -249,7 +249,10 @@ record Coercions(
                     new Conversion(name, lookup, type, CastContext.IMPLICIT), slots.allocate());
         }
         // After a rename, stored text is bound with names that the session has no longer.
- Object value = relationNamed(text, type, namespace).<Object>map(relation -> Integer.toUnsignedLong(relation.oid())).orElseGet(() -> TextFormat.parse(type, text, namespace.typeContext()));
+        Object value =
+                relationNamed(text, type, namespace)
+                        .<Object>map(relation -> Integer.toUnsignedLong(relation.oid()))
+                        .orElseGet(() -> TextFormat.parse(type, text, namespace.typeContext()));
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);
         typeUses.noteLiteral(position, text, value, type);
@@ -269,7 +272,9 @@ record Coercions(
     static Optional<Relation> relationNamed(String text, SqlType type, Namespace names) {
         if (!type.is(SqlType.REGCLASS) || text.matches("\\d+|-")) return Optional.empty();
         QualifiedName name = Parser.parseQualifiedName(text);
-        return name.database() == null ? names.relation(name.schema(), name.name()) : Optional.empty();
+        return name.database() == null
+                ? names.relation(name.schema(), name.name())
+                : Optional.empty();
     }
 
     private static SqlException cannotCast(Operand operand, SqlType type) {

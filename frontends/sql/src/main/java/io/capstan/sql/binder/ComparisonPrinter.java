@@ -1,7 +1,6 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.binder.PrintedExpression.Shape;
-import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.type.SqlType;
@@ -18,7 +17,7 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
 
     private String spelling(String operator, SqlType left, SqlType right) {
         String sql = queries.names.functions().operator(operator, left, right).operatorSql();
- return sql.startsWith("OPERATOR(") ? sql : operator;
+        return sql.startsWith("OPERATOR(") ? sql : operator;
     }
 
     PrintedExpression binary(String operator, Expr left, Expr right) {

@@ -35,7 +35,9 @@ record ConditionalBinder(ExpressionBinder binder) {
                 new Conditional.Case(
                         conditions,
                         converted.subList(1, converted.size()),
-                        converted.getFirst(), type, subject == null ? null : subject.value());
+                        converted.getFirst(),
+                        type,
+                        subject == null ? null : subject.value());
         return withoutSets("CASE", repeated.around(bound));
     }
 

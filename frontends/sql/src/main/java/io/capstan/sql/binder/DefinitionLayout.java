@@ -86,7 +86,7 @@ final class DefinitionLayout {
     }
 
     private DefinitionLayout lineAt(int level, int offset) {
- if (isFlat) return this;
+        if (isFlat) return this;
         removeTrailingSpaces();
         int spaces =
                 level < MAX_INDENT

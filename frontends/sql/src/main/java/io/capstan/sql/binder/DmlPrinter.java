@@ -1,31 +1,18 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.IndexElement;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.Query;
-import io.capstan.sql.syntax.SelectItem;
-import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Prints INSERT, UPDATE, DELETE and MERGE for a [QueryPrinter], after [DmlQueries] has bound them.
 final class DmlPrinter {
@@ -69,7 +56,8 @@ final class DmlPrinter {
         Relation relation = QueryMeaning.require(meaning.tables, table).relation();
         if (relation == null) throw QueryMeaning.unprintable(table);
         out.open(keyword + (table.name().only() ? "ONLY " : "") + names.relationName(relation));
-        if (table.alias() != null || !names.of(table).equals(Identifiers.quote(names.currentName(relation))))
+        if (table.alias() != null
+                || !names.of(table).equals(Identifiers.quote(names.currentName(relation))))
             out.write(beforeAlias + names.of(table));
     }
 
@@ -80,10 +68,15 @@ final class DmlPrinter {
         target("INSERT INTO ", table, " AS ");
         if (source == null) out.write(" DEFAULT VALUES");
         else {
-            int count = rows == null ? queries.types(source.body()).size() : values(rows.getFirst(), List.of()).size();
+            int count =
+                    rows == null
+                            ? queries.types(source.body()).size()
+                            : values(rows.getFirst(), List.of()).size();
             List<SqlType> types = columnList(table, insert.columns(), count, insert.overriding());
             out.write(" ");
-            if (rows == null) queries.query(source, List.of(), false, Collections.nCopies(count, SqlType.UNKNOWN));
+            if (rows == null)
+                queries.query(
+                        source, List.of(), false, Collections.nCopies(count, SqlType.UNKNOWN));
             else if (rows.size() == 1) row(out.clause(2, "VALUES "), rows.getFirst(), types, ", ");
             else out.write("VALUES ").list(rows, ", ", row -> row(out, row, types, ","));
         }
@@ -91,15 +84,25 @@ final class DmlPrinter {
     }
 
     /// Returns the types of the columns.
-    private List<SqlType> columnList(FromItem table, List<Name> written, int count, Dml.Overriding overriding) {
-        List<Name> columns = !written.isEmpty() ? written
-                : columnsOf(table).stream().limit(count).map(column -> new Name(column.name(), 0)).toList();
+    private List<SqlType> columnList(
+            FromItem table, List<Name> written, int count, Dml.Overriding overriding) {
+        List<Name> columns =
+                !written.isEmpty()
+                        ? written
+                        : columnsOf(table).stream()
+                                .limit(count)
+                                .map(column -> new Name(column.name(), 0))
+                                .toList();
         out.write(" (").list(columns, ", ", column -> column(table, column));
-        out.write(overriding == Dml.Overriding.NONE ? ")" : ") OVERRIDING " + QueryPrinter.words(overriding));
+        out.write(
+                overriding == Dml.Overriding.NONE
+                        ? ")"
+                        : ") OVERRIDING " + QueryPrinter.words(overriding));
         return columns.stream().map(column -> literalType(table, column)).toList();
     }
 
-    private void row(DefinitionLayout place, List<Expr> row, List<SqlType> types, String separator) {
+    private void row(
+            DefinitionLayout place, List<Expr> row, List<SqlType> types, String separator) {
         place.write("(").list(values(row, types), separator, PrintedExpression::write);
         place.write(")");
     }
@@ -107,20 +110,32 @@ final class DmlPrinter {
     private List<PrintedExpression> values(List<Expr> row, List<SqlType> types) {
         List<PrintedExpression> values = new ArrayList<>();
         for (Expr value : row)
-            values.addAll(expressions.expanded(value, values.size() < types.size() ? types.get(values.size()) : SqlType.UNKNOWN));
+            values.addAll(
+                    expressions.expanded(
+                            value,
+                            values.size() < types.size()
+                                    ? types.get(values.size())
+                                    : SqlType.UNKNOWN));
         return values;
     }
 
     private void conflict(Dml.Insert insert, Dml.OnConflict conflict) {
         out.write(" ON CONFLICT");
         if (!conflict.target().isEmpty())
-            queries.over(insert.table(), () -> expressions.enclosed("(", conflict.target().stream().map(this::arbiter).toList(), ")"));
+            queries.over(
+                    insert.table(),
+                    () ->
+                            expressions.enclosed(
+                                    "(",
+                                    conflict.target().stream().map(this::arbiter).toList(),
+                                    ")"));
         Expr predicate = conflict.targetWhere();
- if (predicate != null) {
+        if (predicate != null) {
             out.clause(1, " WHERE ");
             queries.over(insert.table(), () -> expressions.typed(predicate, SqlType.BOOL));
         }
-        if (conflict.constraint() != null) out.write(" ON CONSTRAINT " + Identifiers.quote(conflict.constraint()));
+        if (conflict.constraint() != null)
+            out.write(" ON CONSTRAINT " + Identifiers.quote(conflict.constraint()));
         if (conflict.assignments().isEmpty()) {
             out.write(" DO NOTHING");
             return;
@@ -131,7 +146,8 @@ final class DmlPrinter {
     }
 
     private PrintedExpression arbiter(IndexElement element) {
-        if (element.collation() != null || element.operatorClass() != null) throw QueryMeaning.unprintable(element);
+        if (element.collation() != null || element.operatorClass() != null)
+            throw QueryMeaning.unprintable(element);
         Expr key = element.key().expr();
         return key instanceof Expr.ColumnRef || key instanceof Expr.FunctionCall
                 ? expressions.of(key)
@@ -152,25 +168,44 @@ final class DmlPrinter {
 
     private void action(FromItem table, Dml.MergeAction action) {
         switch (action) {
-            case Dml.MergeAction.Insert insert when insert.values().isEmpty() -> out.write("INSERT DEFAULT VALUES");
+            case Dml.MergeAction.Insert insert when insert.values().isEmpty() ->
+                    out.write("INSERT DEFAULT VALUES");
             case Dml.MergeAction.Insert insert -> {
                 out.write("INSERT");
-                List<SqlType> types = columnList(table, insert.columns(), values(insert.values(), List.of()).size(), insert.overriding());
+                List<SqlType> types =
+                        columnList(
+                                table,
+                                insert.columns(),
+                                values(insert.values(), List.of()).size(),
+                                insert.overriding());
                 row(out.clause(4, " VALUES "), insert.values(), types, ", ");
             }
-            case Dml.MergeAction.Update update -> assignments("UPDATE SET ", table, update.assignments());
+            case Dml.MergeAction.Update update ->
+                    assignments("UPDATE SET ", table, update.assignments());
             case Dml.MergeAction.Delete _ -> out.write("DELETE");
             case Dml.MergeAction.Nothing _ -> out.write("DO NOTHING");
         }
     }
 
     private void assignments(String keyword, FromItem table, List<Dml.Assignment> assignments) {
-        out.write(keyword).list(assignments, ", ", assignment -> {
-            boolean isRow = assignment.columns().size() > 1;
-            out.write(isRow ? "(" : "").list(assignment.columns(), ", ", column -> column(table, column));
-            out.write(isRow ? ") = " : " = ");
-            expressions.typed(assignment.value(), literalType(table, assignment.columns().getFirst())).write();
-        });
+        out.write(keyword)
+                .list(
+                        assignments,
+                        ", ",
+                        assignment -> {
+                            boolean isRow = assignment.columns().size() > 1;
+                            out.write(isRow ? "(" : "")
+                                    .list(
+                                            assignment.columns(),
+                                            ", ",
+                                            column -> column(table, column));
+                            out.write(isRow ? ") = " : " = ");
+                            expressions
+                                    .typed(
+                                            assignment.value(),
+                                            literalType(table, assignment.columns().getFirst()))
+                                    .write();
+                        });
     }
 
     private void column(FromItem table, Name column) {
@@ -189,7 +224,8 @@ final class DmlPrinter {
     }
 
     private int indexOf(FromItem table, Name column) {
-        int index = columnsOf(table).stream().map(NamedValue::name).toList().indexOf(column.value());
+        int index =
+                columnsOf(table).stream().map(NamedValue::name).toList().indexOf(column.value());
         if (index < 0) throw QueryMeaning.unprintable(column);
         return index;
     }

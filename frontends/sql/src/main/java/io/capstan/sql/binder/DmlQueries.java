@@ -34,12 +34,13 @@ record DmlQueries(StatementBinder binder) {
 
     /// The target, and the tables after FROM or USING.
     static List<FromItem> tables(Dml dml) {
-        List<FromItem> others = switch (dml) {
-            case Dml.Insert _ -> List.of();
-            case Dml.Update update -> update.from();
-            case Dml.Delete delete -> delete.using();
-            case Dml.Merge merge -> List.of(merge.source());
-        };
+        List<FromItem> others =
+                switch (dml) {
+                    case Dml.Insert _ -> List.of();
+                    case Dml.Update update -> update.from();
+                    case Dml.Delete delete -> delete.using();
+                    case Dml.Merge merge -> List.of(merge.source());
+                };
         return Stream.concat(Stream.of(dml.table()), others.stream()).toList();
     }
 
@@ -54,7 +55,11 @@ record DmlQueries(StatementBinder binder) {
     /// Null unless the source is a plain VALUES list.
     static @Nullable List<List<Expr>> rows(Dml.Insert insert) {
         Query source = insert.source();
-        return source != null && source.body() instanceof Query.Values values && source.equals(Query.of(values)) ? values.rows() : null;
+        return source != null
+                        && source.body() instanceof Query.Values values
+                        && source.equals(Query.of(values))
+                ? values.rows()
+                : null;
     }
 
     private void bindClauses(Dml dml) {
@@ -68,7 +73,8 @@ record DmlQueries(StatementBinder binder) {
             case Dml.Delete delete -> bindOver(tables, delete.where());
             case Dml.Merge merge -> {
                 bindOver(tables, merge.on());
-                for (Dml.When when : merge.clauses()) bindWhen(when, when.matched() ? tables : List.of(merge.source()));
+                for (Dml.When when : merge.clauses())
+                    bindWhen(when, when.matched() ? tables : List.of(merge.source()));
             }
         }
     }
@@ -91,26 +97,38 @@ record DmlQueries(StatementBinder binder) {
 
     private void bindWhen(Dml.When when, List<FromItem> tables) {
         bindOver(tables, when.condition());
-        if (when.action() instanceof Dml.MergeAction.Update update) bindAssignments(update.assignments(), tables);
-        if (when.action() instanceof Dml.MergeAction.Insert insert) insert.values().forEach(value -> bindOver(tables, value));
+        if (when.action() instanceof Dml.MergeAction.Update update)
+            bindAssignments(update.assignments(), tables);
+        if (when.action() instanceof Dml.MergeAction.Insert insert)
+            insert.values().forEach(value -> bindOver(tables, value));
     }
 
     private void bindAssignments(List<Dml.Assignment> assignments, List<FromItem> tables) {
         for (Dml.Assignment assignment : assignments) {
             bindSubscripts(assignment.columns(), tables);
-            bindOver(tables, assignment.columns().size() > 1 && assignment.value() instanceof Expr.ScalarSubquery row
-                    ? new Expr.Exists(row.query(), row.position()) : assignment.value());
+            bindOver(
+                    tables,
+                    assignment.columns().size() > 1
+                                    && assignment.value() instanceof Expr.ScalarSubquery row
+                            ? new Expr.Exists(row.query(), row.position())
+                            : assignment.value());
         }
     }
 
     private void bindSubscripts(List<Name> columns, List<FromItem> tables) {
         for (Name column : columns)
-            for (Expr step : column.path()) Exprs.children(step).forEach(child -> bindOver(tables, child));
+            for (Expr step : column.path())
+                Exprs.children(step).forEach(child -> bindOver(tables, child));
     }
 
     private void bindOver(List<FromItem> tables, @Nullable Expr value) {
         if (value == null || value instanceof Expr.Default) return;
-        var _ = binder.columnsOf(Query.of(select(List.of(new SelectItem(value, null, value.position())), tables)));
+        var _ =
+                binder.columnsOf(
+                        Query.of(
+                                select(
+                                        List.of(new SelectItem(value, null, value.position())),
+                                        tables)));
     }
 
     private static Query.Select select(List<SelectItem> items, List<FromItem> from) {

@@ -65,7 +65,13 @@ public final class ExplicitViewText {
     public static String printed(
             View view, String storedSql, Namespace reader, boolean pretty, int wrapColumn) {
         Namespace names = reader.forView(view);
-        return print(view, storedSql, names, PrintedNames.Reader.withSearchPathOf(reader), pretty, wrapColumn)
+        return print(
+                        view,
+                        storedSql,
+                        names,
+                        PrintedNames.Reader.withSearchPathOf(reader),
+                        pretty,
+                        wrapColumn)
                 .filter(text -> fits(view, text, names))
                 .orElseGet(() -> " " + of(view, storedSql, reader));
     }
@@ -123,8 +129,8 @@ public final class ExplicitViewText {
                             reader,
                             pretty,
                             new DefinitionLayout(wrapColumn));
- printer.view(query, view.columns().stream().map(Column::name).toList());
- return Optional.of(printer.out.toString())
+            printer.view(query, view.columns().stream().map(Column::name).toList());
+            return Optional.of(printer.out.toString())
                     .filter(printed ->
                             explicit.text.keepsItsClausesIn(printed, explicit.meaning.names()));
         } catch (SqlException _) {
@@ -135,29 +141,55 @@ public final class ExplicitViewText {
 
     /// The stored condition of a policy on `table` in PostgreSQL's layout, for a session with the
     /// search path of `reader`. `names` are those inside the policy.
-    public static String condition(Relation table, String storedSql, Namespace names, Namespace reader) {
-        return printCondition(table, storedSql, names, PrintedNames.Reader.withSearchPathOf(reader)).orElse(storedSql);
+    public static String condition(
+            Relation table, String storedSql, Namespace names, Namespace reader) {
+        return printCondition(table, storedSql, names, PrintedNames.Reader.withSearchPathOf(reader))
+                .orElse(storedSql);
     }
 
     /// The condition of a new policy with every name in full. Empty if it cannot be printed.
     public static Optional<String> qualifiedCondition(Relation table, String sql, Namespace names) {
-        return printCondition(table, sql, names, PrintedNames.Reader.forStorage(relation -> relation));
+        return printCondition(
+                table, sql, names, PrintedNames.Reader.forStorage(relation -> relation));
     }
 
-    private static Optional<String> printCondition(Relation table, String condition, Namespace names, PrintedNames.Reader reader) {
-        var text = new QueryText("SELECT FROM " + sql(List.of(table.schema()), table.name()) + " WHERE " + condition);
+    private static Optional<String> printCondition(
+            Relation table, String condition, Namespace names, PrintedNames.Reader reader) {
+        var text =
+                new QueryText(
+                        "SELECT FROM "
+                                + sql(List.of(table.schema()), table.name())
+                                + " WHERE "
+                                + condition);
         var explicit = new ExplicitViewText(names, text);
         BindingState state = newState(names);
         state.policies = new PolicyBinder(state, Optional.empty());
- state.collect(explicit);
- try { Query query = text.parse();
+        state.collect(explicit);
+        try {
+            Query query = text.parse();
             var _ = new QueryBinder(state, Scope.root(names)).bind(query);
             var select = (Query.Select) query.body();
-            var printer = new QueryPrinter(explicit.meaning, text.source(), names, reader, false, new DefinitionLayout(0));
+            var printer =
+                    new QueryPrinter(
+                            explicit.meaning,
+                            text.source(),
+                            names,
+                            reader,
+                            false,
+                            new DefinitionLayout(0));
             printer.tables.name(select.from().getFirst());
-            printer.over(reader.storesText() ? null : select.from().getFirst(), () -> printer.expressions.typed(Objects.requireNonNull(select.where()), SqlType.BOOL));
-            return Optional.of(printer.out.toString()).filter(printed -> text.keepsItsClausesIn("SELECT FROM WHERE " + printed, explicit.meaning.names()));
- } catch (SqlException _) { state.checkInterrupt(); return Optional.empty();
+            printer.over(
+                    reader.storesText() ? null : select.from().getFirst(),
+                    () ->
+                            printer.expressions.typed(
+                                    Objects.requireNonNull(select.where()), SqlType.BOOL));
+            return Optional.of(printer.out.toString())
+                    .filter(printed ->
+                            text.keepsItsClausesIn(
+                                    "SELECT FROM WHERE " + printed, explicit.meaning.names()));
+        } catch (SqlException _) {
+            state.checkInterrupt();
+            return Optional.empty();
         }
     }
 

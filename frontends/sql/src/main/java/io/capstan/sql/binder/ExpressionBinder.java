@@ -93,8 +93,10 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
         }
         NamedValue variable = new VariableBinder(this).column(reference);
         if (variable != null) {
- state.viewText(scope).ifPresent(text -> text.meaning.values.put(reference, variable.value()));
- return variable; }
+            state.viewText(scope)
+                    .ifPresent(text -> text.meaning.values.put(reference, variable.value()));
+            return variable;
+        }
         NamedValue column = scope.column(reference);
         state.use(column.value());
         state.viewText(scope).ifPresent(text -> text.column(reference, column, scope));

@@ -6,7 +6,6 @@ import io.capstan.sql.expression.Constant;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
@@ -66,7 +65,9 @@ final class ExpressionPrinter {
     PrintedExpression converted(Expr expr, SqlType wanted) {
         if (isUntyped(expr)) return typed(expr, wanted.withoutTypmod());
         boolean same =
-                !meaning.values.containsKey(expr) || (type(expr).is(wanted) && (wanted.isDomain() || !type(expr).isDomain())) || !wanted.isStorable();
+                !meaning.values.containsKey(expr)
+                        || (type(expr).is(wanted) && (wanted.isDomain() || !type(expr).isDomain()))
+                        || !wanted.isStorable();
         return same ? of(expr) : cast(of(expr), type(expr), wanted.withoutTypmod());
     }
 
@@ -85,11 +86,15 @@ final class ExpressionPrinter {
 
     private String literal(Expr expr, SqlType type) {
         if (!(expr instanceof Expr.StringLiteral(String text, _))) return "NULL::" + typeName(type);
-        if (SearchLiterals.serves(type)) return constant(new SearchLiterals(queries.names, new TypeUses()).canonical(text, type), type);
- Relation named = Coercions.relationNamed(text, type, queries.names).orElse(null);
- if (named != null && !named.schema().equals("pg_catalog"))
-   return constant(Identifiers.quote(named.schema()) + "." + Identifiers.quote(named.name()), type);
- // Words like 'today' are read again at each use, and names may need their schema.
+        if (SearchLiterals.serves(type))
+            return constant(
+                    new SearchLiterals(queries.names, new TypeUses()).canonical(text, type), type);
+        Relation named = Coercions.relationNamed(text, type, queries.names).orElse(null);
+        if (named != null && !named.schema().equals("pg_catalog"))
+            return constant(
+                    Identifiers.quote(named.schema()) + "." + Identifiers.quote(named.name()),
+                    type);
+        // Words like 'today' are read again at each use, and names may need their schema.
         if (type.name().startsWith("reg")
                 || (type.category() == 'D' && text.chars().noneMatch(Character::isDigit)))
             return constant(text, type);
@@ -132,7 +137,8 @@ final class ExpressionPrinter {
                             literal(
                                     new Expr.StringLiteral(literal.text(), literal.position()),
                                     SqlType.NUMERIC));
-            case Expr.ColumnRef _, Expr.Parameter _ when meaning.parameters.containsKey(expr) -> parameter(QueryMeaning.require(meaning.parameters, expr));
+            case Expr.ColumnRef _, Expr.Parameter _ when meaning.parameters.containsKey(expr) ->
+                    parameter(QueryMeaning.require(meaning.parameters, expr));
             case Expr.Default _ -> text(Shape.CONSTANT, "DEFAULT");
             case Expr.ColumnRef _, Expr.Star _ ->
                     text(
@@ -208,7 +214,9 @@ final class ExpressionPrinter {
 
     private PrintedExpression parameter(QueryMeaning.ParameterUse use) {
         String name = queries.tables.anyTable() ? use.qualifiedName() : use.name();
-        return text(Shape.COLUMN, use.field() == null ? name : "(" + name + ")." + Identifiers.quote(use.field()));
+        return text(
+                Shape.COLUMN,
+                use.field() == null ? name : "(" + name + ")." + Identifiers.quote(use.field()));
     }
 
     private String collation(QualifiedName name) {
@@ -280,8 +288,9 @@ final class ExpressionPrinter {
     }
 
     private PrintedExpression prefix(Expr.Unary unary) {
-        ResolvedCall call = queries.names.functions().prefixOperator(unary.operator(), type(unary.operand()));
- SqlType wanted = call.argumentTypes().getFirst();
+        ResolvedCall call =
+                queries.names.functions().prefixOperator(unary.operator(), type(unary.operand()));
+        SqlType wanted = call.argumentTypes().getFirst();
         return compound(
                 Shape.OPERATOR,
                 "",
@@ -338,7 +347,9 @@ final class ExpressionPrinter {
     private PrintedExpression written(Expr.Cast cast) {
         SqlType type = TypeResolver.resolve(cast.type(), queries.names);
         if (isUntyped(cast.operand()))
- return type.isDomain() ? cast(typed(cast.operand(), type.base().withoutTypmod()), type.base(), type) : typed(cast.operand(), type);
+            return type.isDomain()
+                    ? cast(typed(cast.operand(), type.base().withoutTypmod()), type.base(), type)
+                    : typed(cast.operand(), type);
         if (cast.operand() instanceof Expr.ArrayConstructor array
                 && type.isArray()
                 && type.typmod() == SqlType.NO_TYPMOD) return array(array.elements(), type);
@@ -394,17 +405,19 @@ final class ExpressionPrinter {
                     .write();
         } else if (expr instanceof Expr.Slice slice) {
             subscripts(slice.array());
- step(slice);
-        } else if ((expr instanceof Expr.ColumnRef && !meaning.parameters.containsKey(expr)) || expr instanceof Expr.FieldAccess)
-            of(expr).write();
+            step(slice);
+        } else if ((expr instanceof Expr.ColumnRef && !meaning.parameters.containsKey(expr))
+                || expr instanceof Expr.FieldAccess) of(expr).write();
         else enclosed("(", List.of(of(expr)), ")").write();
     }
 
     /// One step of the path in the target of an assignment.
     void step(Expr step) {
         switch (step) {
-            case Expr.FieldAccess access when access.field() != null -> out.write("." + Identifiers.quote(access.field()));
-            case Expr.Subscript subscript -> enclosed("[", List.of(of(subscript.index())), "]").write();
+            case Expr.FieldAccess access when access.field() != null ->
+                    out.write("." + Identifiers.quote(access.field()));
+            case Expr.Subscript subscript ->
+                    enclosed("[", List.of(of(subscript.index())), "]").write();
             case Expr.Slice slice -> {
                 bound("[", slice.lower());
                 bound(":", slice.upper());

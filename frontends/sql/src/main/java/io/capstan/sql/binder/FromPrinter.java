@@ -1,26 +1,13 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.FromItem;
-import io.capstan.sql.syntax.Query;
-import io.capstan.sql.syntax.SelectItem;
-import io.capstan.sql.syntax.SortKey;
-import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the items of FROM for a [QueryPrinter].
@@ -44,10 +31,7 @@ final class FromPrinter {
             case FromItem.Join join -> join(join, siblings);
             case FromItem.Table table -> {
                 Relation relation = QueryMeaning.require(meaning.tables, item).relation();
-                String own =
-                        relation == null
-                                ? table.name().name()
-                                : names.currentName(relation);
+                String own = relation == null ? table.name().name() : names.currentName(relation);
                 out.write(
                         (table.name().only() ? "ONLY " : "")
                                 + (relation == null
@@ -69,17 +53,29 @@ final class FromPrinter {
     }
 
     private void function(FromItem.Function function, List<FromItem> siblings) {
-        List<FromItem.Function> parts = function.rowsFrom().isEmpty() ? List.of(function) : function.rowsFrom();
-        out.write(parts.stream().anyMatch(part -> readsAny(part.call(), siblings)) ? "LATERAL " : "");
+        List<FromItem.Function> parts =
+                function.rowsFrom().isEmpty() ? List.of(function) : function.rowsFrom();
+        out.write(
+                parts.stream().anyMatch(part -> readsAny(part.call(), siblings)) ? "LATERAL " : "");
         boolean hasList = !parts.getFirst().definitions().isEmpty();
         if (parts.size() > 1 || (hasList && function.withOrdinality())) {
-            out.write("ROWS FROM(").list(parts, ", ", part -> {
-                expressions.of(part.call()).write();
-                if (!part.definitions().isEmpty()) out.write(" AS " + definitions(part));
-            });
+            out.write("ROWS FROM(")
+                    .list(
+                            parts,
+                            ", ",
+                            part -> {
+                                expressions.of(part.call()).write();
+                                if (!part.definitions().isEmpty())
+                                    out.write(" AS " + definitions(part));
+                            });
             out.write(")");
         } else if (hasList) {
-            expressions.enclosed("", List.of(expressions.of(function.call())), " " + names.of(function) + definitions(parts.getFirst())).write();
+            expressions
+                    .enclosed(
+                            "",
+                            List.of(expressions.of(function.call())),
+                            " " + names.of(function) + definitions(parts.getFirst()))
+                    .write();
             return;
         } else expressions.of(function.call()).write();
         out.write(function.withOrdinality() ? " WITH ORDINALITY" : "");
@@ -88,7 +84,11 @@ final class FromPrinter {
 
     private String definitions(FromItem.Function function) {
         return function.definitions().stream()
-                .map(column -> Identifiers.quote(column.name()) + " " + ExpressionPrinter.typeName(TypeResolver.resolve(column.type(), queries.names)))
+                .map(column ->
+                        Identifiers.quote(column.name())
+                                + " "
+                                + ExpressionPrinter.typeName(
+                                        TypeResolver.resolve(column.type(), queries.names)))
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
@@ -130,11 +130,13 @@ final class FromPrinter {
     }
 
     private void join(FromItem.Join join, List<FromItem> siblings) {
-        
+
         List<String> using = meaning.naturalColumns.getOrDefault(join, join.using());
         boolean enclosed = !queries.pretty || join.alias() != null;
         boolean nested =
-                queries.pretty && join.right() instanceof FromItem.Join right && right.alias() == null;
+                queries.pretty
+                        && join.right() instanceof FromItem.Join right
+                        && right.alias() == null;
         boolean isInner = join.kind() == FromItem.JoinKind.INNER;
         boolean isCross = isInner && using.isEmpty() && join.on() == null;
         out.write(enclosed ? "(" : "");
@@ -145,7 +147,13 @@ final class FromPrinter {
                         + (nested ? " JOIN (" : " JOIN "));
         from(join.right(), siblings);
         out.write(nested ? ")" : "");
-        if (!using.isEmpty()) out.write(" USING " + QueryPrinter.nameList(using) + (join.usingAlias() == null ? "" : " AS " + Identifiers.quote(join.usingAlias())));
+        if (!using.isEmpty())
+            out.write(
+                    " USING "
+                            + QueryPrinter.nameList(using)
+                            + (join.usingAlias() == null
+                                    ? ""
+                                    : " AS " + Identifiers.quote(join.usingAlias())));
         else if (join.on() != null) {
             out.write(queries.pretty ? " ON " : " ON (");
             expressions.typed(join.on(), SqlType.BOOL).write();

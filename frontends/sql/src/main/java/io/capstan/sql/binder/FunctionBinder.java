@@ -138,7 +138,13 @@ record FunctionBinder(ExpressionBinder binder) {
                                 ? routine.function()
                                 : builtIn(name, Operand.types(operands), routines.passesArray()));
         checkSyntax(call, function.kind());
- binder.state().viewText(binder.scope()).ifPresent(text -> text.meaning.callees.put(call, new QueryMeaning.Callee(function, routine == null ? null : routine.match())));
+        binder.state()
+                .viewText(binder.scope())
+                .ifPresent(text ->
+                        text.meaning.callees.put(
+                                call,
+                                new QueryMeaning.Callee(
+                                        function, routine == null ? null : routine.match())));
         List<Expression> arguments = binder.coercions().arguments(function, operands);
         FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;
         if (use != FunctionKind.AGGREGATE && !binder.clause().allows(use)) {
@@ -148,7 +154,13 @@ record FunctionBinder(ExpressionBinder binder) {
             binder.state().noteVolatileCall();
         }
         return switch (use) {
-            case SCALAR -> new Call(function, arguments, "pg_catalog".equals(schema) ? Call.Notation.STANDARD : Call.Notation.FUNCTION);
+            case SCALAR ->
+                    new Call(
+                            function,
+                            arguments,
+                            "pg_catalog".equals(schema)
+                                    ? Call.Notation.STANDARD
+                                    : Call.Notation.FUNCTION);
             case SET_RETURNING -> binder.calls().addSetCall(function, arguments, call.position());
             case AGGREGATE -> aggregate(call, function, arguments, filter, mark);
             case WINDOW -> windowCall(call, function, arguments, filter);

@@ -4,14 +4,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.FromItem;
-import io.capstan.sql.syntax.Query;
-import io.capstan.sql.syntax.SelectItem;
-import io.capstan.sql.syntax.SortKey;
-import io.capstan.sql.syntax.With;
-import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,9 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// The names that a [QueryPrinter] gives to tables and columns. Every item of FROM gets one that no
 /// enclosing query uses.
@@ -31,10 +21,16 @@ final class PrintedNames {
     /// @param current a relation with the names that it and its columns have for the reader
     /// @param isVisible whether the reader finds it without its schema
     /// @param storesText whether the result is bound and printed again, and so needs every alias
- record Reader(UnaryOperator<Relation> current, Predicate<Relation> isVisible, boolean storesText) {
+    record Reader(
+            UnaryOperator<Relation> current, Predicate<Relation> isVisible, boolean storesText) {
         static Reader withSearchPathOf(Namespace session) {
-            return new Reader(relation -> relation, relation -> session.relation(null, relation.name())
-                    .filter(found -> found.oid() == relation.oid()).isPresent(), false);
+            return new Reader(
+                    relation -> relation,
+                    relation ->
+                            session.relation(null, relation.name())
+                                    .filter(found -> found.oid() == relation.oid())
+                                    .isPresent(),
+                    false);
         }
 
         static Reader forStorage(UnaryOperator<Relation> current) {
@@ -68,10 +64,10 @@ final class PrintedNames {
     }
 
     boolean needsEveryAlias() {
- return reader.storesText();
-}
+        return reader.storesText();
+    }
 
- boolean anyTable() {
+    boolean anyTable() {
         return !takenNames.isEmpty();
     }
 

@@ -45,8 +45,8 @@ final class QueryMeaning {
     final Map<Expr, Expression> values = new LinkedHashMap<>();
     final Map<Expr, List<ColumnUse>> columns = new LinkedHashMap<>();
     final Map<Expr, ParameterUse> parameters = new LinkedHashMap<>();
-final Map<Expr, Callee> callees = new LinkedHashMap<>();
-final Map<Expr, List<NamedValue>> fields = new LinkedHashMap<>();
+    final Map<Expr, Callee> callees = new LinkedHashMap<>();
+    final Map<Expr, List<NamedValue>> fields = new LinkedHashMap<>();
     final Map<FromItem, ScopeTable> tables = new LinkedHashMap<>();
     final Map<FromItem, List<String>> naturalColumns = new LinkedHashMap<>();
     final Map<Query.Body, List<NamedValue>> outputs = new LinkedHashMap<>();

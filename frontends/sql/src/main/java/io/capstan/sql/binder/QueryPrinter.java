@@ -1,27 +1,18 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
-import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SelectItem;
-import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +37,13 @@ final class QueryPrinter {
     private @Nullable FromItem impliedTable;
 
     /// `names` has bound the query.
-    QueryPrinter(QueryMeaning meaning, String source, Namespace names, PrintedNames.Reader reader, boolean pretty, DefinitionLayout out) {
+    QueryPrinter(
+            QueryMeaning meaning,
+            String source,
+            Namespace names,
+            PrintedNames.Reader reader,
+            boolean pretty,
+            DefinitionLayout out) {
         this.meaning = meaning;
         this.source = source;
         this.names = names;
@@ -71,14 +68,16 @@ final class QueryPrinter {
     }
 
     /// An expression in which the columns of `table` have no prefix.
- void over(@Nullable FromItem table, Supplier<PrintedExpression> expression) {
- impliedTable = table;
- expression.get().write();
+    void over(@Nullable FromItem table, Supplier<PrintedExpression> expression) {
+        impliedTable = table;
+        expression.get().write();
         impliedTable = null;
     }
 
     String column(QueryMeaning.ColumnUse use) {
-        return impliedTable != null && impliedTable.equals(use.item()) && use.index() != QueryMeaning.WHOLE_ROW
+        return impliedTable != null
+                        && impliedTable.equals(use.item())
+                        && use.index() != QueryMeaning.WHOLE_ROW
                 ? Identifiers.quote(tables.ownName(use))
                 : tables.column(use);
     }
@@ -121,7 +120,6 @@ final class QueryPrinter {
                 with.tables(),
                 ", ",
                 table -> {
-                    
                     out.write(
                             Identifiers.quote(table.name())
                                     + (table.columns().isEmpty() ? "" : nameList(table.columns()))
@@ -130,12 +128,12 @@ final class QueryPrinter {
                         out.write(table.materialized() ? "MATERIALIZED " : "NOT MATERIALIZED ");
                     out.write("(").line();
                     statement(table.statement(), true);
- out.line().write(")");
+                    out.line().write(")");
                     new ClausePrinter(this).searchAndCycle(table);
                 });
         out.indent -= DefinitionLayout.STEP;
- out.gap();
-}
+        out.gap();
+    }
 
     static String quoted(List<String> names) {
         return names.stream().map(Identifiers::quote).collect(Collectors.joining(", "));
@@ -184,7 +182,9 @@ final class QueryPrinter {
         if (nestedLeft) indentAfter("(");
         operand(operation.left(), columns, namesMatter, types);
         if (nestedLeft) out.indent -= DefinitionLayout.STEP;
-        out.gap().write((nestedLeft ? ") " : "")
+        out.gap()
+                .write(
+                        (nestedLeft ? ") " : "")
                                 + operation.operator()
                                 + (operation.all() ? " ALL " : " "));
         boolean nestedRight = bare(operation.right()) instanceof Query.SetOperation;
@@ -219,7 +219,11 @@ final class QueryPrinter {
         List<Target> targets = targets(select, types);
         out.open(select.distinct() ? "SELECT DISTINCT" : "SELECT");
         if (!select.distinctOn().isEmpty()) {
-            out.write(" ON (").list(select.distinctOn(), ", ", key -> new ClausePrinter(this).key(key, select, targets));
+            out.write(" ON (")
+                    .list(
+                            select.distinctOn(),
+                            ", ",
+                            key -> new ClausePrinter(this).key(key, select, targets));
             out.write(")");
         }
         targetList(targets, columns.isEmpty() ? outputNames(select) : columns, namesMatter);
@@ -227,7 +231,10 @@ final class QueryPrinter {
         condition(1, " WHERE ", select.where());
         if (!select.groupBy().isEmpty())
             out.clause(1, " GROUP BY ")
-                    .list(select.groupBy(), ", ", key -> new ClausePrinter(this).key(key, select, targets));
+                    .list(
+                            select.groupBy(),
+                            ", ",
+                            key -> new ClausePrinter(this).key(key, select, targets));
         condition(0, " HAVING ", select.having());
         if (!select.windows().isEmpty())
             out.clause(1, " WINDOW ")
@@ -249,16 +256,21 @@ final class QueryPrinter {
 
     void from(String keyword, List<FromItem> items) {
         if (!items.isEmpty())
-            out.clause(2, keyword).wrappedList(items, item -> new FromPrinter(this).from(item, items));
+            out.clause(2, keyword)
+                    .wrappedList(items, item -> new FromPrinter(this).from(item, items));
     }
 
     private List<String> outputNames(Query.Select select) {
-        return QueryMeaning.require(meaning.outputs, select).stream().map(NamedValue::name).toList();
+        return QueryMeaning.require(meaning.outputs, select).stream()
+                .map(NamedValue::name)
+                .toList();
     }
 
     private void targetList(List<Target> targets, List<String> columns, boolean namesMatter) {
         out.write(targets.isEmpty() ? "" : " ");
-        out.wrappedList(IntStream.range(0, targets.size()).boxed().toList(), i -> target(targets.get(i), columns.get(i), namesMatter));
+        out.wrappedList(
+                IntStream.range(0, targets.size()).boxed().toList(),
+                i -> target(targets.get(i), columns.get(i), namesMatter));
     }
 
     private List<Target> targets(Query.Select select, List<SqlType> types) {
@@ -274,10 +286,13 @@ final class QueryPrinter {
     }
 
     private void addTargets(Expr expr, SqlType literalType, List<Target> targets) {
-        if (expr instanceof Expr.Cast cast && cast.operand() instanceof Expr.Star row && expressions.type(row).is(expressions.type(cast))) {
- addTargets(row, literalType, targets);
- return; }
- List<QueryMeaning.ColumnUse> uses = meaning.columns.get(expr);
+        if (expr instanceof Expr.Cast cast
+                && cast.operand() instanceof Expr.Star row
+                && expressions.type(row).is(expressions.type(cast))) {
+            addTargets(row, literalType, targets);
+            return;
+        }
+        List<QueryMeaning.ColumnUse> uses = meaning.columns.get(expr);
         if (uses == null) {
             expressions
                     .expanded(expr, literalType)
@@ -297,7 +312,10 @@ final class QueryPrinter {
 
     private void target(Target target, String name, boolean namesMatter) {
         target.value().write();
-        String implied = target.ownName() != null || namesMatter || tables.needsEveryAlias() ? target.ownName() : "?column?";
+        String implied =
+                target.ownName() != null || namesMatter || tables.needsEveryAlias()
+                        ? target.ownName()
+                        : "?column?";
         if (!name.equals(implied)) out.write(" AS " + Identifiers.quote(name));
     }
 
@@ -310,5 +328,4 @@ final class QueryPrinter {
     static String words(Enum<?> constant) {
         return constant.name().replace('_', ' ');
     }
-
 }

@@ -131,11 +131,23 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
     private FunctionDefinition asWritten(RoutineMatch match) {
         FunctionDefinition whole = match.routine().definition();
         RoutineMatch.Shape shape = shape();
-        if (!(whole.body() instanceof UserRoutine.ScalarBody body) || match.packsArray()
-                || (shape.hasNames() ? shape.passesArray() : shape.names().size() == match.routine().parameters().size())) return whole;
-        List<UserRoutine.WrittenArgument> written = IntStream.range(0, shape.names().size())
-                .mapToObj(i -> new UserRoutine.WrittenArgument(match.positions().get(i), shape.names().get(i))).toList();
-        return new FunctionDefinition(whole.signature(), whole.volatility(), whole.isStrict(), new UserRoutine.ScalarBody(body.identity(), written));
+        if (!(whole.body() instanceof UserRoutine.ScalarBody body)
+                || match.packsArray()
+                || (shape.hasNames()
+                        ? shape.passesArray()
+                        : shape.names().size() == match.routine().parameters().size()))
+            return whole;
+        List<UserRoutine.WrittenArgument> written =
+                IntStream.range(0, shape.names().size())
+                        .mapToObj(i ->
+                                new UserRoutine.WrittenArgument(
+                                        match.positions().get(i), shape.names().get(i)))
+                        .toList();
+        return new FunctionDefinition(
+                whole.signature(),
+                whole.volatility(),
+                whole.isStrict(),
+                new UserRoutine.ScalarBody(body.identity(), written));
     }
 
     private List<Operand> inOrder(RoutineMatch match, List<Operand> operands) {

@@ -26,8 +26,10 @@ import java.util.stream.Stream;
 /// parameter. A session sees it in PostgreSQL's layout.
 public record StandardBody(RoutineDefinition routine) implements Variables {
     public static Optional<StandardBody> of(CatalogEntry entry) {
-        return entry instanceof RoutineDefinition routine && routine.body().language() == RoutineDefinition.Language.STANDARD
-                ? Optional.of(new StandardBody(routine)) : Optional.empty();
+        return entry instanceof RoutineDefinition routine
+                        && routine.body().language() == RoutineDefinition.Language.STANDARD
+                ? Optional.of(new StandardBody(routine))
+                : Optional.empty();
     }
 
     /// A binder for [#bind].
@@ -40,11 +42,17 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
         List<Statement> statements = Parser.parseStandardBody(text.source());
         StatementBinder inBody = binder.withVariables(this);
         for (Statement statement : statements) {
-            var _ = columnsOf(statement, inBody); } return statements; }
+            var _ = columnsOf(statement, inBody);
+        }
+        return statements;
+    }
 
- /// Binds a query or a change of rows without planning it.
- public static List<OutputColumn> columnsOf(Statement statement, StatementBinder binder) {
- return statement instanceof Query query ? binder.columnsOf(query) : DmlQueries.bind(statement, binder).columns(); }
+    /// Binds a query or a change of rows without planning it.
+    public static List<OutputColumn> columnsOf(Statement statement, StatementBinder binder) {
+        return statement instanceof Query query
+                ? binder.columnsOf(query)
+                : DmlQueries.bind(statement, binder).columns();
+    }
 
     public boolean isValid(Namespace names) {
         try {
@@ -60,39 +68,53 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
     ///
     /// @param current gives relations and their columns the names that the result is to use
     public Optional<RoutineDefinition> qualified(Namespace names, UnaryOperator<Relation> current) {
-        return print(names, PrintedNames.Reader.forStorage(current), false).map(routine::withBodyText);
+        return print(names, PrintedNames.Reader.forStorage(current), false)
+                .map(routine::withBodyText);
     }
 
     /// The text for a session with these names.
     public String shown(Namespace names) {
-        return print(names, PrintedNames.Reader.withSearchPathOf(names), true).orElse(routine.body().text());
+        return print(names, PrintedNames.Reader.withSearchPathOf(names), true)
+                .orElse(routine.body().text());
     }
 
-    private Optional<String> print(Namespace names, PrintedNames.Reader reader, boolean namesParameters) {
+    private Optional<String> print(
+            Namespace names, PrintedNames.Reader reader, boolean namesParameters) {
         var text = new QueryText(routine.body().text());
         var explicit = new ExplicitViewText(names, text);
         var state = new BindingState(names, new ParameterTypes(List.of(), 0), DmlQueries::bind);
         state.collect(explicit);
         try {
-            List<Statement> statements = bind(new StatementBinder(state, Scope.root(names)).withoutPolicies(), text);
+            List<Statement> statements =
+                    bind(new StatementBinder(state, Scope.root(names)).withoutPolicies(), text);
             noteParameters(explicit.meaning, namesParameters);
             boolean isReturn = text.source().regionMatches(true, 0, "return", 0, "return".length());
-            var printer = new QueryPrinter(explicit.meaning, text.source(), names, reader, false, isReturn ? DefinitionLayout.onOneLine() : new DefinitionLayout(0));
+            var printer =
+                    new QueryPrinter(
+                            explicit.meaning,
+                            text.source(),
+                            names,
+                            reader,
+                            false,
+                            isReturn ? DefinitionLayout.onOneLine() : new DefinitionLayout(0));
             if (isReturn) printReturn((Query) statements.getFirst(), printer);
             else printBlock(statements, printer);
             Set<String> known = explicit.meaning.names();
             known.addAll(inputNames());
             known.addAll(List.of(routine.name(), "return"));
-            return Optional.of(printer.out.toString()).filter(printed -> text.keepsItsClausesIn(printed, known));
+            return Optional.of(printer.out.toString())
+                    .filter(printed -> text.keepsItsClausesIn(printed, known));
         } catch (SqlException _) {
- state.checkInterrupt();
+            state.checkInterrupt();
             return Optional.empty();
         }
     }
 
     private static void printReturn(Query query, QueryPrinter printer) {
         printer.out.write("RETURN ");
-        printer.expressions.typed(((Query.Select) query.body()).items().getFirst().expr(), SqlType.TEXT).write();
+        printer.expressions
+                .typed(((Query.Select) query.body()).items().getFirst().expr(), SqlType.TEXT)
+                .write();
     }
 
     private static void printBlock(List<Statement> statements, QueryPrinter printer) {
@@ -110,7 +132,12 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
             if (expr instanceof Expr.Parameter parameter)
                 meaning.parameters.put(expr, use(List.of("$" + parameter.number()), byName));
             if (expr instanceof Expr.ColumnRef name && !meaning.columns.containsKey(name))
-                meaning.parameters.put(expr, use(Stream.concat(name.qualifier().stream(), Stream.of(name.name())).toList(), byName));
+                meaning.parameters.put(
+                        expr,
+                        use(
+                                Stream.concat(name.qualifier().stream(), Stream.of(name.name()))
+                                        .toList(),
+                                byName));
         }
     }
 
@@ -120,7 +147,10 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
         String field = parts.size() > 1 ? parts.getLast() : null;
         String name = inputNames().get(index);
         return byName && !name.isEmpty()
-                ? new QueryMeaning.ParameterUse(Identifiers.quote(name), Identifiers.quote(routine.name()) + "." + Identifiers.quote(name), field)
+                ? new QueryMeaning.ParameterUse(
+                        Identifiers.quote(name),
+                        Identifiers.quote(routine.name()) + "." + Identifiers.quote(name),
+                        field)
                 : new QueryMeaning.ParameterUse("$" + (index + 1), "$" + (index + 1), field);
     }
 
@@ -136,8 +166,11 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
     }
 
     private List<String> withoutRoutine(List<String> parts) {
-        return parts.size() > 1 && parts.getFirst().equals(routine.name()) && indexOf(parts.get(1)) >= 0
-                ? parts.subList(1, parts.size()) : parts;
+        return parts.size() > 1
+                        && parts.getFirst().equals(routine.name())
+                        && indexOf(parts.get(1)) >= 0
+                ? parts.subList(1, parts.size())
+                : parts;
     }
 
     @Override
@@ -156,10 +189,13 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
         int index = indexOf(parts.getFirst());
         var whole = new Parameter(index + 1, routine.inputs().get(index).type().asType());
         if (parts.size() == 1) return whole;
-        if (parts.size() > 2 || !whole.type().is(SqlType.RECORD)) throw QueryMeaning.unprintable(whole);
+        if (parts.size() > 2 || !whole.type().is(SqlType.RECORD))
+            throw QueryMeaning.unprintable(whole);
         return CompositeBinder.fieldsOf(new Operand(whole, SqlException.NO_POSITION)).stream()
                 .filter(field -> field.name().equals(parts.getLast()))
-                .findFirst().orElseThrow(() -> QueryMeaning.unprintable(whole)).value();
+                .findFirst()
+                .orElseThrow(() -> QueryMeaning.unprintable(whole))
+                .value();
     }
 
     @Override

@@ -47,14 +47,18 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         updates.run();
     }
 
-    /// Writes the query of a new view in full if it uses a user's type or routine, or names a relation in
-    /// a literal. The relations in FROM are found by their oids, but these would be looked up in the search path of each reader.
+    /// Writes the query of a new view in full if it uses a user's type or routine, or names a
+    /// relation in a literal. The relations in FROM are found by their oids, but these would be
+    /// looked up in the search path of each reader.
     static void qualify(SchemaEdit edit, int viewOid) {
         ViewDefinition view = edit.catalog().storedQuery(viewOid).orElseThrow();
         boolean usesObjects = !ObjectUses.ofView(edit.context().names(), view).isEmpty();
- if (!usesObjects && !view.sql().contains("'")) return;
+        if (!usesObjects && !view.sql().contains("'")) return;
         var updates = new NameUpdates(edit, edit.context().names());
-        updates.reprinted(view).filter(printed -> usesObjects || printed.sql().contains("'::regclass")).filter(updates::isValid).ifPresent(edit::putUnchecked);
+        updates.reprinted(view)
+                .filter(printed -> usesObjects || printed.sql().contains("'::regclass"))
+                .filter(updates::isValid)
+                .ifPresent(edit::putUnchecked);
     }
 
     private void run() {
@@ -71,9 +75,10 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         for (TableDefinition table : edit.catalog().tables()) update(table, uses);
         for (SchemaObject object : edit.catalog().objects()) {
             List<Integer> used = usedBy(object);
- if (object instanceof RoutineDefinition routine && renamed.stream().anyMatch(used::contains)) update(routine, used);
- else putIfChanged(object.mapSql(sql -> withCurrentNames(sql, used::contains)));
- }
+            if (object instanceof RoutineDefinition routine
+                    && renamed.stream().anyMatch(used::contains)) update(routine, used);
+            else putIfChanged(object.mapSql(sql -> withCurrentNames(sql, used::contains)));
+        }
         List<ViewDefinition> changed = new ArrayList<>();
         for (ViewDefinition view : before.catalog().storedQueries()) {
             if (renamed.stream().anyMatch(view::reads)
@@ -83,9 +88,12 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         }
         for (ViewDefinition view : changed) if (!isValid(view)) throw refusal(view);
         List<ObjectUse> remaining = uses.isEmpty() ? uses : ObjectUses.in(edit.context().names());
- for (ObjectUse use : uses) if (!remaining.contains(use)) throw refusal(before.catalog().entry(use.relationOid()).orElseThrow());
- for (RoutineDefinition routine : edit.catalog().objects(RoutineDefinition.class))
-            if (renamed.stream().anyMatch(usedBy(routine)::contains) && !hasValidBody(routine, edit.context().names())
+        for (ObjectUse use : uses)
+            if (!remaining.contains(use))
+                throw refusal(before.catalog().entry(use.relationOid()).orElseThrow());
+        for (RoutineDefinition routine : edit.catalog().objects(RoutineDefinition.class))
+            if (renamed.stream().anyMatch(usedBy(routine)::contains)
+                    && !hasValidBody(routine, edit.context().names())
                     && hasValidBody(before.catalog().entry(routine.oid()).orElseThrow(), before))
                 throw refusal(routine);
     }
@@ -95,13 +103,17 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private List<Integer> usedBy(SchemaObject object) {
-        return before.catalog().entry(object.oid()).orElse(null) instanceof StatisticsObject statistics
+        return before.catalog().entry(object.oid()).orElse(null)
+                        instanceof StatisticsObject statistics
                 ? ObjectUses.ofStatistics(before, statistics)
                 : object.dependencies().stream().map(SchemaObject.Dependency::oid).toList();
     }
 
     private void update(RoutineDefinition routine, List<Integer> used) {
-        RoutineDefinition printed = StandardBody.of(routine).flatMap(body -> body.qualified(before, currentRelations())).orElse(routine);
+        RoutineDefinition printed =
+                StandardBody.of(routine)
+                        .flatMap(body -> body.qualified(before, currentRelations()))
+                        .orElse(routine);
         putIfChanged(printed.mapSql(sql -> withCurrentNames(sql, used::contains)));
     }
 
@@ -221,12 +233,10 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
 
     private UnaryOperator<Relation> currentRelations() {
         CatalogNamespace after = edit.context().names();
-        return
-                old ->
-                        after.catalog().entry(old.oid()).orElse(null)
-                                        instanceof RelationDefinition now
-                                ? after.relation(now)
-                                : old;
+        return old ->
+                after.catalog().entry(old.oid()).orElse(null) instanceof RelationDefinition now
+                        ? after.relation(now)
+                        : old;
     }
 
     private boolean isValid(ViewDefinition definition) {
@@ -266,13 +276,23 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                             .filter(this::hasOtherNames)
                             .flatMap(entry -> edit.catalog().entry(entry.oid()))
                             .map(entry -> fullName(entry, edit.catalog()))
- .map(parts -> use == StoredNames.Use.OPERATOR ? StoredNames.operator(parts.getFirst(), parts.getLast()) : parts.stream().map(Identifiers::quote).collect(Collectors.joining(".")));
+                            .map(parts ->
+                                    use == StoredNames.Use.OPERATOR
+                                            ? StoredNames.operator(
+                                                    parts.getFirst(), parts.getLast())
+                                            : parts.stream()
+                                                    .map(Identifiers::quote)
+                                                    .collect(Collectors.joining(".")));
                 });
     }
 
     private SqlException refusal(CatalogEntry user) {
-        return SqlException.unsupported("this change of a name that " + new ObjectDescriptions(before).of(user) + " uses")
-                .withHint("Drop what uses the name, rename, and create it again in one transaction.");
+        return SqlException.unsupported(
+                        "this change of a name that "
+                                + new ObjectDescriptions(before).of(user)
+                                + " uses")
+                .withHint(
+                        "Drop what uses the name, rename, and create it again in one transaction.");
     }
 
     private static SqlException refusal(ViewDefinition view) {

@@ -141,12 +141,14 @@ record Policies(SchemaEdit edit) {
                     .object(RelationDefinition.class, named.oid())
                     .ifPresent(relation -> edit.access().requireUsage(relation.schemaOid()));
         if (!PolicyText.hasSubquery(written.text())) return bound.sql();
-        return ExplicitViewText.qualifiedCondition(names.relation(table), written.text(), names).orElseGet(() -> withSchemas(table, written, binder));
+        return ExplicitViewText.qualifiedCondition(names.relation(table), written.text(), names)
+                .orElseGet(() -> withSchemas(table, written, binder));
     }
 
     private String withSchemas(TableDefinition table, SourceExpr written, StatementBinder binder) {
         CatalogNamespace names = edit.context().names();
-        String start = "SELECT FROM "
+        String start =
+                "SELECT FROM "
                         + qualifiedName(edit.catalog(), table).stream()
                                 .map(Identifiers::quote)
                                 .collect(Collectors.joining("."))

@@ -64,25 +64,31 @@ record Routines(SchemaEdit edit) {
                         dependencies(parameters.usedObjects().stream(), 0));
         requireTypesOfLanguage(wanted);
         RoutineDefinition routine = withFullNames(store(wanted, create.orReplace()));
- List<Integer> used = session().validate(routine.oid());
+        List<Integer> used = session().validate(routine.oid());
         if (!used.isEmpty())
             edit.put(
                     routine.with(
-                            routine.parameters(), routine.body(), dependencies(
+                            routine.parameters(),
+                            routine.body(),
+                            dependencies(
                                     Stream.concat(parameters.usedObjects().stream(), used.stream()),
                                     routine.oid())));
     }
 
     /// An invalid body stays as it is written, so that the error points into the author's text.
     private RoutineDefinition withFullNames(RoutineDefinition written) {
-        RoutineDefinition full = StandardBody.of(written).flatMap(body -> body.qualified(edit.context().names(), relation -> relation)).orElse(null);
+        RoutineDefinition full =
+                StandardBody.of(written)
+                        .flatMap(body ->
+                                body.qualified(edit.context().names(), relation -> relation))
+                        .orElse(null);
         if (full == null) return written;
         try {
             edit.put(full);
             var _ = session().validate(full.oid());
             return full;
         } catch (SqlException _) {
- edit.context().functions().checkInterrupt();
+            edit.context().functions().checkInterrupt();
             edit.put(written);
             return written;
         }
@@ -93,22 +99,30 @@ record Routines(SchemaEdit edit) {
         SchemaObject old = new ObjectLookup(edit).withNameOf(wanted).orElse(null);
         if (old != null) requireReplaceable(old, wanted, orReplace);
         RoutineDefinition routine = wanted.withOid(old == null ? edit.newId() : old.oid());
- CatalogNamespace before = edit.context().names();
- edit.put(routine);
- requireSameCallees(routine, before);
+        CatalogNamespace before = edit.context().names();
+        edit.put(routine);
+        requireSameCallees(routine, before);
         return routine;
     }
 
     /// Stored text leaves out the arguments that have defaults, so another routine of the same name
     /// can make a call in it ambiguous.
     private void requireSameCallees(RoutineDefinition routine, CatalogNamespace before) {
-        List<RoutineDefinition> all = edit.catalog().named(RoutineDefinition.class, routine.schemaOid(), routine.name());
-        if (all.size() == 1 || all.stream().flatMap(each -> each.parameters().stream()).allMatch(each -> each.defaultSql() == null)) return;
+        List<RoutineDefinition> all =
+                edit.catalog().named(RoutineDefinition.class, routine.schemaOid(), routine.name());
+        if (all.size() == 1
+                || all.stream()
+                        .flatMap(each -> each.parameters().stream())
+                        .allMatch(each -> each.defaultSql() == null)) return;
         List<ObjectUse> remaining = ObjectUses.in(edit.context().names());
         for (ObjectUse use : ObjectUses.in(before))
             if (!remaining.contains(use))
-                throw SqlException.unsupported("a routine that makes a call in " + new ObjectDescriptions(before).of(use.relationOid(), 0) + " ambiguous")
-                        .withHint("Give the routine another name, or write all arguments in that call.");
+                throw SqlException.unsupported(
+                                "a routine that makes a call in "
+                                        + new ObjectDescriptions(before).of(use.relationOid(), 0)
+                                        + " ambiguous")
+                        .withHint(
+                                "Give the routine another name, or write all arguments in that call.");
     }
 
     private static List<SchemaObject.Dependency> dependencies(Stream<Integer> oids, int ownOid) {

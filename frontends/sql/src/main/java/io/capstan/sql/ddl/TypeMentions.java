@@ -86,8 +86,8 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                                         updated(policy.check(), policy),
                                         policy.dependencies());
                         case TriggerDefinition trigger -> updated(trigger);
- case RoutineDefinition routine -> updated(routine, (RoutineDefinition) old);
- case StatisticsObject statistics -> updated(statistics);
+                        case RoutineDefinition routine -> updated(routine, (RoutineDefinition) old);
+                        case StatisticsObject statistics -> updated(statistics);
                         case null, default -> now;
                     };
             if (updated != null && !updated.equals(now)) edit.putUnchecked(updated);
@@ -147,8 +147,15 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                             var _ = DomainConstraints.violationOf(domain, check, edit.context());
                         });
             if (entry instanceof RoutineDefinition routine)
-  StandardBody.of(routine).ifPresent(body -> { var _ = body.bind(StandardBody.binder(names), new QueryText(routine.body().text())); });
- if (entry instanceof ViewDefinition view && names.relation(view) instanceof View relation) {
+                StandardBody.of(routine)
+                        .ifPresent(body -> {
+                            var _ =
+                                    body.bind(
+                                            StandardBody.binder(names),
+                                            new QueryText(routine.body().text()));
+                        });
+            if (entry instanceof ViewDefinition view
+                    && names.relation(view) instanceof View relation) {
                 var _ = StatementBinder.forDefinitions(names.forView(relation)).viewQuery(relation);
             }
         } catch (SqlException error) {
@@ -248,15 +255,26 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
     }
 
     private RoutineDefinition updated(RoutineDefinition routine, RoutineDefinition old) {
-        RoutineDefinition changed = routine.mapDefaults(sql -> rewritten(new StoredExpression(sql, List.of()), StatementBinder::emptyScope).sql());
+        RoutineDefinition changed =
+                routine.mapDefaults(sql ->
+                        rewritten(new StoredExpression(sql, List.of()), StatementBinder::emptyScope)
+                                .sql());
         return StandardBody.of(old)
-                .map(body -> changed.withBodyText(rewritten(routine.body().text(), StandardBody.binder(before), body::bind)))
+                .map(body ->
+                        changed.withBodyText(
+                                rewritten(
+                                        routine.body().text(),
+                                        StandardBody.binder(before),
+                                        body::bind)))
                 .orElse(changed);
     }
 
     private StatisticsObject updated(StatisticsObject statistics) {
         TableDefinition table = before.catalog().table(statistics.tableOid());
-        return statistics.mapExpressions(expression -> rewritten(expression, binder -> binder.scope(table.name(), before.relation(table).columns())));
+        return statistics.mapExpressions(expression ->
+                rewritten(
+                        expression,
+                        binder -> binder.scope(table.name(), before.relation(table).columns())));
     }
 
     private DomainDefinition updated(DomainDefinition domain, DomainDefinition old) {
@@ -292,7 +310,10 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
         return rewritten(sql, StatementBinder.forDefinitions(names), binding);
     }
 
-    private String rewritten(String sql, StatementBinder binder, BiFunction<StatementBinder, QueryText, Object> binding) {
+    private String rewritten(
+            String sql,
+            StatementBinder binder,
+            BiFunction<StatementBinder, QueryText, Object> binding) {
         var text = new QueryText(sql);
         try {
             var _ = binding.apply(binder, text);

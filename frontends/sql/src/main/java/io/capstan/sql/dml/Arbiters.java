@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
 /// Finds the unique indexes that an ON CONFLICT clause means. Expressions are compared by their
 /// canonical text.
 public final class Arbiters {
- private static final String NO_INDEX = "there is no unique or exclusion constraint matching the ON CONFLICT specification";
+    private static final String NO_INDEX =
+            "there is no unique or exclusion constraint matching the ON CONFLICT specification";
 
     private static final Pattern JSON_SUBSCRIPT =
             Pattern.compile(
@@ -78,11 +79,12 @@ public final class Arbiters {
                             predicate(Parser.parseExpression(withArrows(condition.sql())), scope),
                             scope);
         if (!matching.isEmpty()) return matching;
-        throw new SqlException(
-                SqlState.INVALID_COLUMN_REFERENCE,
-                NO_INDEX); }
+        throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, NO_INDEX);
+    }
 
- public static boolean isMissingIndex(SqlException error) { return NO_INDEX.equals(error.getMessage()); }
+    public static boolean isMissingIndex(SqlException error) {
+        return NO_INDEX.equals(error.getMessage());
+    }
 
     private static List<IndexDefinition> matching(
             TableDefinition table, Set<String> keys, Expression condition, RowScope scope) {

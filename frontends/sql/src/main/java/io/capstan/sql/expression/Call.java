@@ -16,9 +16,10 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     public enum Notation {
         FUNCTION,
         OPERATOR,
- KEYWORD,
- /// In its [KeywordForm], if it has one.
- STANDARD }
+        KEYWORD,
+        /// In its [KeywordForm], if it has one.
+        STANDARD
+    }
 
     public boolean isInfix(String symbol) {
         return operands.size() == 2 && function.name().equals(symbol) && !function.takesShapes();
@@ -70,7 +71,16 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
         String name = function.name();
         return switch (notation) {
             case FUNCTION -> plainSql();
- case STANDARD -> KeywordForm.of(name, function.argumentTypes(), i -> operands.get(i) instanceof Constant(String text, _) ? text : "").map(this::sql).orElseGet(this::plainSql);
+            case STANDARD ->
+                    KeywordForm.of(
+                                    name,
+                                    function.argumentTypes(),
+                                    i ->
+                                            operands.get(i) instanceof Constant(String text, _)
+                                                    ? text
+                                                    : "")
+                            .map(this::sql)
+                            .orElseGet(this::plainSql);
             case OPERATOR ->
                     "("
                             + (operands.size() == 1 ? name + " " : "")

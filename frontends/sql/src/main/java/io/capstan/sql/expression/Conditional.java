@@ -12,10 +12,20 @@ public sealed interface Conditional extends Expression {
     /// CASE, with one result for each condition.
     ///
     /// @param subject only for the text: in `CASE subject WHEN value`, each condition compares it
-    record Case(List<Expression> conditions, List<Expression> results, Expression otherwise, SqlType type, @Nullable Expression subject) implements Conditional {
-    public Case(List<Expression> conditions, List<Expression> results, Expression otherwise, SqlType type) {
-        this(conditions, results, otherwise, type, null);
-    }
+    record Case(
+            List<Expression> conditions,
+            List<Expression> results,
+            Expression otherwise,
+            SqlType type,
+            @Nullable Expression subject)
+            implements Conditional {
+        public Case(
+                List<Expression> conditions,
+                List<Expression> results,
+                Expression otherwise,
+                SqlType type) {
+            this(conditions, results, otherwise, type, null);
+        }
 
         @Override
         public @Nullable Object evaluate(Execution execution) {
@@ -40,11 +50,17 @@ public sealed interface Conditional extends Expression {
 
         @Override
         public String sql() {
-            Expression shown = conditions.stream().allMatch(each -> each instanceof Call call && call.isInfix("=")) ? subject : null;
- var text = new StringBuilder(shown == null ? "CASE" : "CASE " + shown.sql());
+            Expression shown =
+                    conditions.stream()
+                                    .allMatch(
+                                            each -> each instanceof Call call && call.isInfix("="))
+                            ? subject
+                            : null;
+            var text = new StringBuilder(shown == null ? "CASE" : "CASE " + shown.sql());
             for (int i = 0; i < conditions.size(); i++) {
                 Expression condition = conditions.get(i);
- text.append(" WHEN ").append((shown == null ? condition : condition.operands().getLast()).sql());
+                text.append(" WHEN ")
+                        .append((shown == null ? condition : condition.operands().getLast()).sql());
                 text.append(" THEN ").append(results.get(i).sql());
             }
             return text + " ELSE " + otherwise.sql() + " END";

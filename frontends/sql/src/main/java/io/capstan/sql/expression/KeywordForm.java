@@ -15,28 +15,37 @@ public record KeywordForm(String pattern) {
             "(?i)(micro|milli)?seconds?|minutes?|hours?|days?|weeks?|months?|quarter|(iso)?(years?|dow)|doy|decade|century|millennium|epoch|julian|timezone(_hour|_minute)?";
 
     /// `literal` gives the value of an argument that is a string, and else an empty one.
-    public static Optional<KeywordForm> of(String function, List<SqlType> types, IntFunction<String> literal) {
-        String pattern = switch (function + "/" + types.size()) {
-            case "extract/2" -> literal.apply(0).matches(FIELDS) ? "EXTRACT(" + literal.apply(0) + " FROM #1)" : "";
-            case "timezone/2" -> "(#1 AT TIME ZONE #0)";
-            case "position/2" -> "POSITION((#1) IN (#0))";
-            case "overlaps/4" -> "((#0, #1) OVERLAPS (#2, #3))";
-            case "substring/2" -> "SUBSTRING(#0 FROM #1)";
-            case "substring/3" -> types.get(1).category() == 'N' ? "SUBSTRING(#0 FROM #1 FOR #2)" : "SUBSTRING(#0 SIMILAR #1 ESCAPE #2)";
-            case "overlay/3" -> "OVERLAY(#0 PLACING #1 FROM #2)";
-            case "overlay/4" -> "OVERLAY(#0 PLACING #1 FROM #2 FOR #3)";
-            case "normalize/1" -> "NORMALIZE(#0)";
-            case "normalize/2" -> withNormalForm("NORMALIZE(#0, ?)", literal.apply(1));
-            case "is_normalized/1" -> "(#0 IS NORMALIZED)";
-            case "is_normalized/2" -> withNormalForm("(#0 IS ? NORMALIZED)", literal.apply(1));
-            case "btrim/1" -> "TRIM(BOTH FROM #0)";
-            case "btrim/2" -> "TRIM(BOTH #1 FROM #0)";
-            case "ltrim/1" -> "TRIM(LEADING FROM #0)";
-            case "ltrim/2" -> "TRIM(LEADING #1 FROM #0)";
-            case "rtrim/1" -> "TRIM(TRAILING FROM #0)";
-            case "rtrim/2" -> "TRIM(TRAILING #1 FROM #0)";
-            default -> "";
-        };
+    public static Optional<KeywordForm> of(
+            String function, List<SqlType> types, IntFunction<String> literal) {
+        String pattern =
+                switch (function + "/" + types.size()) {
+                    case "extract/2" ->
+                            literal.apply(0).matches(FIELDS)
+                                    ? "EXTRACT(" + literal.apply(0) + " FROM #1)"
+                                    : "";
+                    case "timezone/2" -> "(#1 AT TIME ZONE #0)";
+                    case "position/2" -> "POSITION((#1) IN (#0))";
+                    case "overlaps/4" -> "((#0, #1) OVERLAPS (#2, #3))";
+                    case "substring/2" -> "SUBSTRING(#0 FROM #1)";
+                    case "substring/3" ->
+                            types.get(1).category() == 'N'
+                                    ? "SUBSTRING(#0 FROM #1 FOR #2)"
+                                    : "SUBSTRING(#0 SIMILAR #1 ESCAPE #2)";
+                    case "overlay/3" -> "OVERLAY(#0 PLACING #1 FROM #2)";
+                    case "overlay/4" -> "OVERLAY(#0 PLACING #1 FROM #2 FOR #3)";
+                    case "normalize/1" -> "NORMALIZE(#0)";
+                    case "normalize/2" -> withNormalForm("NORMALIZE(#0, ?)", literal.apply(1));
+                    case "is_normalized/1" -> "(#0 IS NORMALIZED)";
+                    case "is_normalized/2" ->
+                            withNormalForm("(#0 IS ? NORMALIZED)", literal.apply(1));
+                    case "btrim/1" -> "TRIM(BOTH FROM #0)";
+                    case "btrim/2" -> "TRIM(BOTH #1 FROM #0)";
+                    case "ltrim/1" -> "TRIM(LEADING FROM #0)";
+                    case "ltrim/2" -> "TRIM(LEADING #1 FROM #0)";
+                    case "rtrim/1" -> "TRIM(TRAILING FROM #0)";
+                    case "rtrim/2" -> "TRIM(TRAILING #1 FROM #0)";
+                    default -> "";
+                };
         return pattern.isEmpty() ? Optional.empty() : Optional.of(new KeywordForm(pattern));
     }
 

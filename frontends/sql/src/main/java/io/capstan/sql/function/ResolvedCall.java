@@ -67,7 +67,14 @@ public record ResolvedCall(
             written.add("VARIADIC " + written.removeLast());
         if (definition.body() instanceof UserRoutine.ScalarBody body && body.written() != null) {
             List<String> all = written;
-            written = body.written().stream().map(each -> (each.name().isEmpty() ? "" : Identifiers.quote(each.name()) + " => ") + all.get(each.position())).toList();
+            written =
+                    body.written().stream()
+                            .map(each ->
+                                    (each.name().isEmpty()
+                                                    ? ""
+                                                    : Identifiers.quote(each.name()) + " => ")
+                                            + all.get(each.position()))
+                            .toList();
         }
         return (routine != null ? routine.sqlName() : extensionPrefix() + Identifiers.quote(name()))
                 + "("
@@ -82,7 +89,9 @@ public record ResolvedCall(
     }
 
     private boolean isOfTrigrams() {
-        return (name().contains("%") || name().contains("<->")) && !(definition.body() instanceof UserRoutine.Body) && argumentTypes.getFirst().is(SqlType.TEXT);
+        return (name().contains("%") || name().contains("<->"))
+                && !(definition.body() instanceof UserRoutine.Body)
+                && argumentTypes.getFirst().is(SqlType.TEXT);
     }
 
     /// In PostgreSQL the functions of `citext` are in its schema. A dump that left the schema out

@@ -32,11 +32,11 @@ public record UserRoutine(
     /// Runs a function or procedure in the session.
     ///
     /// @param written null if the call has all arguments in their order
-    public record ScalarBody(Identity identity, @Nullable List<WrittenArgument> written) implements FunctionBody.Scalar, Body {
+    public record ScalarBody(Identity identity, @Nullable List<WrittenArgument> written)
+            implements FunctionBody.Scalar, Body {
         public ScalarBody(Identity identity) {
             this(identity, null);
         }
-
 
         @Override
         public @Nullable Object apply(Arguments arguments) {

@@ -14,13 +14,16 @@ public final class CaseLayout {
         var result = new StringBuilder();
         int copied = 0;
         int depth = 0;
-        for (var in = new Tokens(stored, _ -> {}); !in.at(Token.Kind.END) && !in.at(Token.Kind.INVALID); ) {
+        for (var in = new Tokens(stored, _ -> {});
+                !in.at(Token.Kind.END) && !in.at(Token.Kind.INVALID); ) {
             Token token = in.next();
             // Stored text has capitals only in keywords and between quotes.
             String word = stored.substring(token.start(), token.end());
             if (!List.of("CASE", "WHEN", "ELSE", "END").contains(word)) continue;
             if (word.equals("END")) depth = Math.max(0, depth - 1);
-            result.append(stored.substring(copied, token.start()).stripTrailing()).append('\n').repeat(' ', depth * INDENT);
+            result.append(stored.substring(copied, token.start()).stripTrailing())
+                    .append('\n')
+                    .repeat(' ', depth * INDENT);
             copied = token.start();
             if (word.equals("CASE")) depth++;
         }

@@ -48,8 +48,16 @@ final class KeywordCallGrammar {
             case "nullif" -> conditional(in, _ -> List.of(expression(in), required(in, ",")));
             case "extract" -> call(in, KeywordCallGrammar::extractArguments);
             case "position" -> call(in, KeywordCallGrammar::positionArguments);
-            case "substring" -> callOfEitherForm(in, ExpressionGrammar.Context.SUBSTRING, KeywordCallGrammar::substringArguments);
- case "overlay" -> callOfEitherForm(in, ExpressionGrammar.Context.GENERAL, KeywordCallGrammar::overlayArguments);
+            case "substring" ->
+                    callOfEitherForm(
+                            in,
+                            ExpressionGrammar.Context.SUBSTRING,
+                            KeywordCallGrammar::substringArguments);
+            case "overlay" ->
+                    callOfEitherForm(
+                            in,
+                            ExpressionGrammar.Context.GENERAL,
+                            KeywordCallGrammar::overlayArguments);
             case "trim" -> trim(in);
             case "grouping" -> GroupByGrammar.groupingCall(in);
             case "normalize" ->
@@ -120,15 +128,20 @@ final class KeywordCallGrammar {
     }
 
     /// With commas between its arguments it is an ordinary call, which may mean a user's function.
-    private static Expr callOfEitherForm(Tokens in, ExpressionGrammar.Context context, BiFunction<Tokens, Expr, List<Expr>> keywordArguments) {
+    private static Expr callOfEitherForm(
+            Tokens in,
+            ExpressionGrammar.Context context,
+            BiFunction<Tokens, Expr, List<Expr>> keywordArguments) {
         Token name = in.next();
         QualifiedName plain = QualifiedName.of(name.value(), name.position());
         return in.parenthesized(_ -> {
             if (in.at(")")) return Expr.FunctionCall.of(plain, List.of());
             Expr first = expression(in, context);
             return in.atAny(",", ")")
-                    ? Expr.FunctionCall.of(plain, in.listAfter(first, ",", ExpressionGrammar::expression))
-                    : CallGrammar.builtIn(name.value(), name.position(), keywordArguments.apply(in, first));
+                    ? Expr.FunctionCall.of(
+                            plain, in.listAfter(first, ",", ExpressionGrammar::expression))
+                    : CallGrammar.builtIn(
+                            name.value(), name.position(), keywordArguments.apply(in, first));
         });
     }
 
@@ -158,7 +171,7 @@ final class KeywordCallGrammar {
             return in.accept("for") ? List.of(text, start, expression(in)) : List.of(text, start);
         }
         int position = in.position();
- in.expect("for");
+        in.expect("for");
         Expr length = expression(in);
         if (in.accept("from")) {
             return List.of(text, expression(in), length);
@@ -171,7 +184,7 @@ final class KeywordCallGrammar {
     }
 
     private static List<Expr> overlayArguments(Tokens in, Expr text) {
- in.expect("placing");
+        in.expect("placing");
         Expr replacement = expression(in);
         Expr start = required(in, "from");
         return in.accept("for")

@@ -16,9 +16,9 @@ public final class StoredNames {
         TYPE,
         FUNCTION,
         OPERATOR,
- COLLATION,
- TEXT_SEARCH_DICTIONARY,
- TEXT_SEARCH_CONFIGURATION;
+        COLLATION,
+        TEXT_SEARCH_DICTIONARY,
+        TEXT_SEARCH_CONFIGURATION;
 
         public boolean fits(SchemaObjectKind kind) {
             return this != RELATION
@@ -56,17 +56,28 @@ public final class StoredNames {
         if (token.kind() == Token.Kind.STRING && isAt(first + 1, "::")) {
             if (isAt(first + 2, "regclass")) visitLiteral(token, Use.RELATION);
             if (isAt(first + 2, "regdictionary")) visitLiteral(token, Use.TEXT_SEARCH_DICTIONARY);
- if (isAt(first + 2, "regconfig")) visitLiteral(token, Use.TEXT_SEARCH_CONFIGURATION);
+            if (isAt(first + 2, "regconfig")) visitLiteral(token, Use.TEXT_SEARCH_CONFIGURATION);
         }
-        if (isAt(first, "operator") && isAt(first + 1, "(") && isAt(first + 3, ".") && isAt(first + 5, ")")) {
-            var name = new QualifiedName(null, tokens.get(first + 2).value(), tokens.get(first + 4).value(), token.position());
-            replacement.apply(Use.OPERATOR, name).ifPresent(sql -> put(token, tokens.get(first + 5), sql));
+        if (isAt(first, "operator")
+                && isAt(first + 1, "(")
+                && isAt(first + 3, ".")
+                && isAt(first + 5, ")")) {
+            var name =
+                    new QualifiedName(
+                            null,
+                            tokens.get(first + 2).value(),
+                            tokens.get(first + 4).value(),
+                            token.position());
+            replacement
+                    .apply(Use.OPERATOR, name)
+                    .ifPresent(sql -> put(token, tokens.get(first + 5), sql));
             return;
         }
         if (!token.isLabel() || isAt(first - 1, ".") || isAt(first - 1, "into")) return;
         int last = isAt(first + 1, ".") && first + 2 < tokens.size() ? first + 2 : first;
         Use use =
-                isAt(first - 1, "::") || (last > first && followsColumnName(first)) ? Use.TYPE
+                isAt(first - 1, "::") || (last > first && followsColumnName(first))
+                        ? Use.TYPE
                         : isAt(first - 1, "collate")
                                 ? Use.COLLATION
                                 : isAt(last + 1, "(") ? Use.FUNCTION : null;

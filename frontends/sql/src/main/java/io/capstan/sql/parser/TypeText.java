@@ -2,7 +2,6 @@ package io.capstan.sql.parser;
 
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
-import java.util.function.Predicate;
 
 /// Edits what stored SQL says about the user's types.
 public final class TypeText {

@@ -133,6 +133,9 @@ public record DomainDefinition(
     @Override
     public DomainDefinition mapSql(UnaryOperator<String> change) {
         return withDefault(defaultValue == null ? null : defaultValue.mapSql(change))
-                .with(checks.stream().map(check -> check.withCondition(check.condition().mapSql(change))).toList());
+                .with(
+                        checks.stream()
+                                .map(check -> check.withCondition(check.condition().mapSql(change)))
+                                .toList());
     }
 }

@@ -17,22 +17,29 @@ public final class NewFormats {
                     1033, 1042, 1043, 1082, 1083, 1114, 1184, 1186, 1700, 2202, 2205, 2206, 2249,
                     2278, 2279, 2950, 3802, 4089, 4096);
 
-    private static final List<String> EARLIER_COLLATIONS = List.of("default", "C", "POSIX", "ucs_basic");
+    private static final List<String> EARLIER_COLLATIONS =
+            List.of("default", "C", "POSIX", "ucs_basic");
 
- private NewFormats() {}
+    private NewFormats() {}
 
     public static boolean areUsedBy(CatalogEntry entry) {
         return switch (entry) {
             case SchemaObject _ -> true;
-            case TableDefinition table -> anyIsNew(table.columns()) || expressionsOf(table).anyMatch(each -> namesNew(each.sql()));
- case ViewDefinition view -> anyIsNew(view.columns()) || namesNew(view.sql());
+            case TableDefinition table ->
+                    anyIsNew(table.columns())
+                            || expressionsOf(table).anyMatch(each -> namesNew(each.sql()));
+            case ViewDefinition view -> anyIsNew(view.columns()) || namesNew(view.sql());
             case SequenceDefinition _, SchemaDefinition _, ObjectComment _ -> false;
         };
     }
 
     /// Whether a cluster below version 12 could not hold the catalog.
     public static boolean areUsedIn(SqlCatalog catalog) {
-        return catalog.entries().stream().anyMatch(NewFormats::areUsedBy) || catalog.tables().stream().anyMatch(NewFormats::needsTraits) || catalog.views().stream().anyMatch(view -> !ObjectProperty.STORAGE_OPTIONS.of(catalog, view.oid()).isEmpty());
+        return catalog.entries().stream().anyMatch(NewFormats::areUsedBy)
+                || catalog.tables().stream().anyMatch(NewFormats::needsTraits)
+                || catalog.views().stream()
+                        .anyMatch(view ->
+                                !ObjectProperty.STORAGE_OPTIONS.of(catalog, view.oid()).isEmpty());
     }
 
     public static boolean needsTraits(TableDefinition table) {
@@ -49,23 +56,38 @@ public final class NewFormats {
         List<StoredExpression> all = new ArrayList<>();
         table.checks().forEach(check -> all.add(check.condition()));
         for (TableColumn column : table.columns()) {
-            if (column.defaultValue() instanceof ColumnDefault.Value value) all.add(value.expression());
-            if (column.defaultValue() instanceof ColumnDefault.Generated generated) all.add(generated.expression());
+            if (column.defaultValue() instanceof ColumnDefault.Value value)
+                all.add(value.expression());
+            if (column.defaultValue() instanceof ColumnDefault.Generated generated)
+                all.add(generated.expression());
         }
         for (IndexDefinition index : table.allIndexes()) {
-            var _ = index.mapExpressions(expression -> { all.add(expression); return expression; });
+            var _ =
+                    index.mapExpressions(expression -> {
+                        all.add(expression);
+                        return expression;
+                    });
         }
         return all.stream();
     }
 
     /// An older node could not bind the text, and so could not use its table or view.
     private static boolean namesNew(String sql) {
-        return !sql.equals(StoredNames.replace(sql, (use, name) -> isNew(use, name.name()) ? Optional.of("") : Optional.empty()));
+        return !sql.equals(
+                StoredNames.replace(
+                        sql,
+                        (use, name) ->
+                                isNew(use, name.name()) ? Optional.of("") : Optional.empty()));
     }
 
     private static boolean isNew(StoredNames.Use use, String name) {
-        return use == StoredNames.Use.COLLATION ? !EARLIER_COLLATIONS.contains(name)
-                : use == StoredNames.Use.TYPE && TypeNames.find(name).filter(type -> !type.isArray() && !EARLIER_TYPES.contains(type.oid())).isPresent();
+        return use == StoredNames.Use.COLLATION
+                ? !EARLIER_COLLATIONS.contains(name)
+                : use == StoredNames.Use.TYPE
+                        && TypeNames.find(name)
+                                .filter(type ->
+                                        !type.isArray() && !EARLIER_TYPES.contains(type.oid()))
+                                .isPresent();
     }
 
     private static boolean anyIsNew(List<TableColumn> columns) {

@@ -88,7 +88,9 @@ public record RoutineDefinition(
     @Override
     public RoutineDefinition mapSql(UnaryOperator<String> change) {
         RoutineDefinition changed = mapDefaults(change);
-        return body.language() == Language.STANDARD ? changed.withBodyText(change.apply(body.text())) : changed;
+        return body.language() == Language.STANDARD
+                ? changed.withBodyText(change.apply(body.text()))
+                : changed;
     }
 
     public boolean isProcedure() {
@@ -178,8 +180,19 @@ public record RoutineDefinition(
     }
 
     public RoutineDefinition mapDefaults(UnaryOperator<String> change) {
-        return with(parameters.stream().map(old -> old.defaultSql() == null ? old
-                : new Parameter(old.name(), old.mode(), old.type(), change.apply(old.defaultSql()))).toList(), body, uses);
+        return with(
+                parameters.stream()
+                        .map(old ->
+                                old.defaultSql() == null
+                                        ? old
+                                        : new Parameter(
+                                                old.name(),
+                                                old.mode(),
+                                                old.type(),
+                                                change.apply(old.defaultSql())))
+                        .toList(),
+                body,
+                uses);
     }
 
     public RoutineDefinition withOid(int newOid) {

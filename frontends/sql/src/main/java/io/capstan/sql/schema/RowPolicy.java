@@ -91,6 +91,9 @@ public record RowPolicy(
 
     @Override
     public RowPolicy mapSql(UnaryOperator<String> change) {
-        return withExpressions(using == null ? null : change.apply(using), check == null ? null : change.apply(check), dependencies);
+        return withExpressions(
+                using == null ? null : change.apply(using),
+                check == null ? null : change.apply(check),
+                dependencies);
     }
 }

@@ -17,7 +17,6 @@ import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.function.TriggerCall;
 import io.capstan.sql.memory.StatementMemory;
-import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plpgsql.Program;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.routine.EmbeddedStatement;
@@ -45,7 +44,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -286,16 +284,25 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                 StatementBinder.withoutParameters(names(), DmlPlan.binder(context))
                         .withVariables(variables);
         SqlType row = null;
- try {
- if (statement instanceof Command.Call call) { var _ = new CallCommand(context, call, binder); }
- else row = new RowPlan(statement, binder, context).columns().map(NestedStatements::rowType).orElse(null);
- } catch (SqlException error) {
-   // A dump creates routines before the indexes that their ON CONFLICT needs.
-   if (!Arbiters.isMissingIndex(error)) throw error;
-   binder = StandardBody.binder(names()).withVariables(variables);
-   List<SqlType.Field> fields = StandardBody.columnsOf(statement, binder).stream().map(column -> new SqlType.Field(column.name(), column.type())).toList();
- if (!fields.isEmpty()) row = SqlType.record(fields);
- }
+        try {
+            if (statement instanceof Command.Call call) {
+                var _ = new CallCommand(context, call, binder);
+            } else
+                row =
+                        new RowPlan(statement, binder, context)
+                                .columns()
+                                .map(NestedStatements::rowType)
+                                .orElse(null);
+        } catch (SqlException error) {
+            // A dump creates routines before the indexes that their ON CONFLICT needs.
+            if (!Arbiters.isMissingIndex(error)) throw error;
+            binder = StandardBody.binder(names()).withVariables(variables);
+            List<SqlType.Field> fields =
+                    StandardBody.columnsOf(statement, binder).stream()
+                            .map(column -> new SqlType.Field(column.name(), column.type()))
+                            .toList();
+            if (!fields.isEmpty()) row = SqlType.record(fields);
+        }
         binder.namedRelations().forEach(relation -> used.add(relation.oid()));
         if (statement instanceof Dml dml)
             names().find(dml.table().name()).ifPresent(table -> used.add(table.oid()));

@@ -160,8 +160,11 @@ final class SessionValues
     @Override
     public String conditionText(RowPolicy policy, String storedSql) {
         CatalogNamespace names = context.names();
-        return ExplicitViewText.condition(names.relation(names.catalog().table(policy.parentOid())), storedSql,
-                new PolicyNamespace(names.withoutSearchPath(), Need.IN_POLICY), names);
+        return ExplicitViewText.condition(
+                names.relation(names.catalog().table(policy.parentOid())),
+                storedSql,
+                new PolicyNamespace(names.withoutSearchPath(), Need.IN_POLICY),
+                names);
     }
 
     @Override

@@ -24,8 +24,8 @@ public sealed interface Window {
 
     /// A frame clause. The parser has checked the order of the bounds.
     ///
- /// @param between whether the end is written
- record Frame(Unit unit, boolean between, Bound start, Bound end, Exclusion exclusion) {}
+    /// @param between whether the end is written
+    record Frame(Unit unit, boolean between, Bound start, Bound end, Exclusion exclusion) {}
 
     /// One end of a frame; only PRECEDING and FOLLOWING have an offset.
     record Bound(BoundKind kind, @Nullable Expr offset) {}

@@ -165,8 +165,12 @@ final class Dependencies {
     private void addObject(SchemaObject object) {
         if (object.kind() == SchemaObjectKind.PROPERTY) return;
         Address address = address(object);
-        var _ = object.mapSql(sql -> { addNamedRelations(address, sql); return sql; });
- add(address, object.schemaOid(), 0, NORMAL);
+        var _ =
+                object.mapSql(sql -> {
+                    addNamedRelations(address, sql);
+                    return sql;
+                });
+        add(address, object.schemaOid(), 0, NORMAL);
         add(address, object.parentOid(), object.parentColumn(), AUTOMATIC);
         for (SchemaObject.Dependency each : object.dependencies())
             add(

@@ -51,8 +51,11 @@ final class PolicyTables {
         return objects.catalog().objects(RowPolicy.class).stream();
     }
 
-    private static @Nullable String shown(CatalogObjects objects, RowPolicy policy, @Nullable String condition) {
-        return condition == null ? null : new ShownNames(objects).in(objects.session().conditionText(policy, condition));
+    private static @Nullable String shown(
+            CatalogObjects objects, RowPolicy policy, @Nullable String condition) {
+        return condition == null
+                ? null
+                : new ShownNames(objects).in(objects.session().conditionText(policy, condition));
     }
 
     private static SystemTable<?> pgPolicy() {
@@ -69,8 +72,14 @@ final class PolicyTables {
                         "polroles",
                         OID.array(),
                         row -> row.roles().stream().map(RoleGraph::oid).toList())
-                .lookup("polqual", SqlType.PG_NODE_TREE, (objects, row) -> shown(objects, row, row.using()))
-                .lookup("polwithcheck", SqlType.PG_NODE_TREE, (objects, row) -> shown(objects, row, row.check()))
+                .lookup(
+                        "polqual",
+                        SqlType.PG_NODE_TREE,
+                        (objects, row) -> shown(objects, row, row.using()))
+                .lookup(
+                        "polwithcheck",
+                        SqlType.PG_NODE_TREE,
+                        (objects, row) -> shown(objects, row, row.check()))
                 .build();
     }
 

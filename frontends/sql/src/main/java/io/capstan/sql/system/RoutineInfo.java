@@ -8,7 +8,6 @@ import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.RoutineDefinition;
-import io.capstan.sql.schema.RoutineDefinition.Language;
 import io.capstan.sql.schema.RoutineDefinition.Parameter;
 import io.capstan.sql.schema.RoutineOptions;
 import io.capstan.sql.schema.SchemaDefinition;

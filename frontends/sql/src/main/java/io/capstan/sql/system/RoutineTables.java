@@ -99,7 +99,9 @@ final class RoutineTables {
     }
 
     private static String source(RoutineInfo routine) {
-        return routine.definition().body().language() == RoutineDefinition.Language.STANDARD ? "" : routine.definition().body().text();
+        return routine.definition().body().language() == RoutineDefinition.Language.STANDARD
+                ? ""
+                : routine.definition().body().text();
     }
 
     static long oid(DeclaredType type) {

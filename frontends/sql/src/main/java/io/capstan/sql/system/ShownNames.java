@@ -3,7 +3,6 @@ package io.capstan.sql.system;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
-import io.capstan.sql.parser.TypeText;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -48,8 +47,8 @@ record ShownNames(CatalogObjects objects) {
                                             : relation(name).map(objects::shortName));
             case FUNCTION -> object(SchemaObjectKind.FUNCTION, name);
             case OPERATOR -> Optional.of(operator(name));
- case TEXT_SEARCH_DICTIONARY -> object(SchemaObjectKind.TEXT_SEARCH_DICTIONARY, name);
- case COLLATION -> object(SchemaObjectKind.COLLATION, name);
+            case TEXT_SEARCH_DICTIONARY -> object(SchemaObjectKind.TEXT_SEARCH_DICTIONARY, name);
+            case COLLATION -> object(SchemaObjectKind.COLLATION, name);
             case TEXT_SEARCH_CONFIGURATION ->
                     object(SchemaObjectKind.TEXT_SEARCH_CONFIGURATION, name);
         };
@@ -58,9 +57,16 @@ record ShownNames(CatalogObjects objects) {
     /// An operator with a schema is a user's, or belongs to an extension that may have moved since.
     private String operator(QualifiedName name) {
         String written = Objects.requireNonNull(name.schema());
-        String schema = has(written, SchemaObjectKind.OPERATOR, name.name()) ? written
-                : extensionSchema(written.equals(ResolvedCall.TRIGRAM_SCHEMA) ? "similarity" : "citext");
-        return schema == null || objects.session().searchPath().contains(schema) ? name.name() : StoredNames.operator(schema, name.name());
+        String schema =
+                has(written, SchemaObjectKind.OPERATOR, name.name())
+                        ? written
+                        : extensionSchema(
+                                written.equals(ResolvedCall.TRIGRAM_SCHEMA)
+                                        ? "similarity"
+                                        : "citext");
+        return schema == null || objects.session().searchPath().contains(schema)
+                ? name.name()
+                : StoredNames.operator(schema, name.name());
     }
 
     private Optional<RelationInfo> relation(QualifiedName name) {
@@ -73,7 +79,10 @@ record ShownNames(CatalogObjects objects) {
     private Optional<String> object(SchemaObjectKind kind, QualifiedName name) {
         String schema = name.schema() != null ? name.schema() : extensionSchema(name.name());
         if (schema == null) return Optional.empty();
-        if (name.schema() != null && !has(schema, kind, name.name())) return Optional.empty();
+        boolean mayBeOfCitext =
+                kind == SchemaObjectKind.FUNCTION && schema.equals(extensionSchema("citext"));
+        if (name.schema() != null && !mayBeOfCitext && !has(schema, kind, name.name()))
+            return Optional.empty();
         boolean visible =
                 objects.session().searchPath().stream()
                         .filter(candidate ->

@@ -4,7 +4,6 @@ import static io.capstan.sql.system.SystemTable.inPgCatalog;
 
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
-import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.StatisticsObject;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
@@ -87,6 +86,7 @@ final class StatisticsObjectTables {
     private static String key(CatalogObjects objects, StoredExpression expression) {
         Expr parsed = Parser.parseExpression(expression.sql());
         return parsed instanceof Expr.FunctionCall || parsed instanceof Expr.Conditional
-                ? new DefinitionPrinter(objects, false).expression(expression.sql()) : "(" + new DefinitionPrinter(objects, true).expression(expression.sql()) + ")";
+                ? new DefinitionPrinter(objects, false).expression(expression.sql())
+                : "(" + new DefinitionPrinter(objects, true).expression(expression.sql()) + ")";
     }
 }

@@ -7,7 +7,6 @@ import static io.capstan.sql.type.SqlType.VARCHAR;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.BuiltInTrigger;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;

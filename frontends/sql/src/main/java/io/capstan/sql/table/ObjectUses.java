@@ -112,7 +112,9 @@ public final class ObjectUses {
     /// The oids of the objects that the expressions of a statistics object use.
     public static List<Integer> ofStatistics(CatalogNamespace names, StatisticsObject statistics) {
         TableDefinition table = names.catalog().table(statistics.tableOid());
-        return statistics.expressions().stream().flatMap(expression -> new ObjectUses(names).usedBy(table, expression).stream()).toList();
+        return statistics.expressions().stream()
+                .flatMap(expression -> new ObjectUses(names).usedBy(table, expression).stream())
+                .toList();
     }
 
     private void addExpressions(TableDefinition table) {

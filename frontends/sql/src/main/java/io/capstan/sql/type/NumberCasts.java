@@ -85,8 +85,12 @@ final class NumberCasts {
         if (to == TypeKind.INT8) return Conversion.relabel(ASSIGNMENT);
         if (to == TypeKind.INT4)
             return Conversion.immutable(ASSIGNMENT, value -> (long) ((Long) value).intValue());
-        boolean namesFunction = (from == TypeKind.REGPROC && to == TypeKind.REGPROCEDURE) || (from == TypeKind.REGPROCEDURE && to == TypeKind.REGPROC);
- return to == TypeKind.OID || namesFunction || (from == TypeKind.OID && to.isObjectReference())
+        boolean namesFunction =
+                (from == TypeKind.REGPROC && to == TypeKind.REGPROCEDURE)
+                        || (from == TypeKind.REGPROCEDURE && to == TypeKind.REGPROC);
+        return to == TypeKind.OID
+                        || namesFunction
+                        || (from == TypeKind.OID && to.isObjectReference())
                 ? Conversion.relabel(IMPLICIT)
                 : null;
     }

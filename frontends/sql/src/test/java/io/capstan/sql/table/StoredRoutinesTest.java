@@ -13,8 +13,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Pins the bytes of routines, operators, triggers, extensions, statistics objects and search objects. The
-/// golden file only gains lines.
+/// Pins the bytes of routines, operators, triggers, extensions, statistics objects and search
+/// objects. The golden file only gains lines.
 class StoredRoutinesTest {
     private static final Path GOLDEN =
             Path.of("../../frontends/sql/src/test/resources/io/capstan/sql/table/routines-12.txt");
@@ -71,11 +71,15 @@ class StoredRoutinesTest {
 
         db.execute("call put(1); call put(twice())");
 
-        assertThat(db.rows("select id, !! a, b = 'big' from t where b is not null")).containsExactly("2|4|t");
-        assertThat(db.rows("select total(x), to_tsvector('c', 'The Sea') from pairs(1, 2)")).containsExactly("3|'sea':2");
-        assertThat(db.rows("select tgname, tgenabled, tgdeferrable from pg_trigger order by 1")).containsExactly("batch|D|f", "late|O|t", "marked|O|f");
+        assertThat(db.rows("select id, !! a, b = 'big' from t where b is not null"))
+                .containsExactly("2|4|t");
+        assertThat(db.rows("select total(x), to_tsvector('c', 'The Sea') from pairs(1, 2)"))
+                .containsExactly("3|'sea':2");
+        assertThat(db.rows("select tgname, tgenabled, tgdeferrable from pg_trigger order by 1"))
+                .containsExactly("batch|D|f", "late|O|t", "marked|O|f");
         assertThat(db.rows("select extname from pg_extension")).contains("pg_trgm");
-        assertThat(db.rows("select pg_get_statisticsobjdef_columns(oid) from pg_statistic_ext")).containsExactly("a, twice(id)");
+        assertThat(db.rows("select pg_get_statisticsobjdef_columns(oid) from pg_statistic_ext"))
+                .containsExactly("a, twice(id)");
     }
 
     private static Bytes bytes(String hex) {

@@ -88,9 +88,14 @@ class StoredUserTypesTest {
         assertThat(db.outcome("create table u (a text collate \"de-x-icu\")")).isEqualTo("0A000");
         assertThat(db.outcome("create index on t (a collate \"de-x-icu\")")).isEqualTo("0A000");
         assertThat(db.outcome("create table u (a t)")).isEqualTo("0A000");
- assertThat(List.of("create view w as select from t order by a collate \"de-x-icu\"", "alter table t add check (a collate \"de-x-icu\" < 'b')",
- "create table u (a bool default ('a' collate \"de-x-icu\" < 'b'))", "alter table t add check (a::inet << '10.0.0.0/8')", "select pg_advisory_lock_shared(1)"))
- .allMatch(sql -> db.outcome(sql).equals("0A000"));
+        assertThat(
+                        List.of(
+                                "create view w as select from t order by a collate \"de-x-icu\"",
+                                "alter table t add check (a collate \"de-x-icu\" < 'b')",
+                                "create table u (a bool default ('a' collate \"de-x-icu\" < 'b'))",
+                                "alter table t add check (a::inet << '10.0.0.0/8')",
+                                "select pg_advisory_lock_shared(1)"))
+                .allMatch(sql -> db.outcome(sql).equals("0A000"));
     }
 
     private static Bytes bytes(String hex) {

@@ -138,9 +138,10 @@ public final class AdvisoryLocks {
     public boolean lock(
             Bytes name, LockMode mode, Scope scope, boolean waits, SqlTransaction transaction) {
         // An older node would not remove the owner row of a shared holder that has lost its lock.
- if (mode == LockMode.SHARED) database.store().require(Feature.SQL_OBJECTS, "a shared advisory lock");
- HeldLock lock = held.get(name);
- limit.beginWaitWithLocks(
+        if (mode == LockMode.SHARED)
+            database.store().require(Feature.SQL_OBJECTS, "a shared advisory lock");
+        HeldLock lock = held.get(name);
+        limit.beginWaitWithLocks(
                 transaction.blocksOthers() || !held.isEmpty() ? database.unixMicros() : null);
         if (lock == null || lock.lost) lock = acquire(name, mode, waits);
         else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;

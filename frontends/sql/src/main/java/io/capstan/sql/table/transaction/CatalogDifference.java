@@ -6,18 +6,14 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
-import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.NewFormats;
 import io.capstan.sql.schema.ObjectProperty;
-import io.capstan.sql.schema.OperatorClass;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TableTraits;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.store.KvTransaction;
-import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +55,8 @@ final class CatalogDifference {
             Set<Integer> onlineOids) {
         SqlCatalog after = withVersions(before, edited, database.versionAfter(before), onlineOids);
         for (TableDefinition table : edited.tables()) {
-            if (NewFormats.needsTraits(table) && !table.equals(before.entry(table.oid()).orElse(null)))
+            if (NewFormats.needsTraits(table)
+                    && !table.equals(before.entry(table.oid()).orElse(null)))
                 database.store()
                         .require(
                                 Feature.TABLE_TRAITS,
