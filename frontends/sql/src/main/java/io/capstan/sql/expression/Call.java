@@ -38,13 +38,20 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     }
 
     private @Nullable Object evaluateBinary(FunctionBody.Binary body, Execution execution) {
-        Object left = operands.get(0).evaluate(execution);
+        Object left = evaluate(operands.get(0), execution);
         if (!Values.isSmall(left)) return evaluateLarge(left, execution);
-        Object right = operands.get(1).evaluate(execution);
+        Object right = evaluate(operands.get(1), execution);
         if (left == null || right == null) return null;
         return Values.isSmall(right)
                 ? body.apply(left, right)
                 : function.invoke(execution.functions(), left, right);
+    }
+
+    /// Most operands are leaves, and a test of the class costs less than a call through the interface.
+    private static @Nullable Object evaluate(Expression operand, Execution execution) {
+        if (operand instanceof Parameter parameter) return parameter.evaluate(execution);
+        if (operand instanceof Constant constant) return constant.value();
+        return operand.evaluate(execution);
     }
 
     /// The node is charged for the left operand while it waits for the right one.

@@ -50,10 +50,8 @@ final class TriggeredChanges {
         this.context = context;
         this.writes = context.writes();
         this.checks = checks;
-        this.assigned =
-                assigned.stream()
-                        .map(position -> table.definition().columns().get(position).name())
-                        .toList();
+        this.assigned = new ArrayList<>(assigned.size());
+        for (int position : assigned) this.assigned.add(table.definition().columns().get(position).name());
 
         context.view().uses(table.definition());
         group =
@@ -78,7 +76,7 @@ final class TriggeredChanges {
 
     /// A generated column counts as updated if one of its sources is, or may be by a trigger.
     private List<String> updatedColumns(TableDefinition own) {
-        if (assigned.isEmpty()) return assigned;
+        if (assigned.isEmpty() || !hasGeneratedColumns(own)) return assigned;
         boolean anyMayChange =
                 TriggerDefinition.of(context.names().catalog(), own.oid()).stream()
                         .map(TriggerDefinition::event)
@@ -96,6 +94,12 @@ final class TriggeredChanges {
                 names.add(column.name());
         }
         return names;
+    }
+
+    private static boolean hasGeneratedColumns(TableDefinition own) {
+        for (TableColumn column : own.columns())
+            if (column.defaultValue() instanceof ColumnDefault.Generated) return true;
+        return false;
     }
 
     /// Returns each change, whose new row the triggers may have altered, or null where they have
