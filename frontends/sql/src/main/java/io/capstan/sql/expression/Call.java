@@ -47,7 +47,8 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
                 : function.invoke(execution.functions(), left, right);
     }
 
-    /// Most operands are leaves, and a test of the class costs less than a call through the interface.
+    /// Most operands are leaves, and a test of the class costs less than a call through the
+    /// interface.
     private static @Nullable Object evaluate(Expression operand, Execution execution) {
         if (operand instanceof Parameter parameter) return parameter.evaluate(execution);
         if (operand instanceof Constant constant) return constant.value();

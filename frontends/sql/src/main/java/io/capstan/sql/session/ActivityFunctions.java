@@ -35,7 +35,7 @@ record ActivityFunctions(SessionContext context, int processId) {
 
     private ArrayValue blockers() {
         List<Object> pids = new ArrayList<>();
-        for (int pid : context.clusterActivity().conflicts().blockersOf(processId))
+        for (int pid : context.shown().clusterActivity().conflicts().blockersOf(processId))
             pids.add((long) pid);
         return ArrayValue.of(pids);
     }
@@ -48,7 +48,7 @@ record ActivityFunctions(SessionContext context, int processId) {
                         terminates,
                         isAdministrator ? context.access().user() : sender(),
                         isAdministrator);
-        return switch (context.clusterActivity().send(signal)) {
+        return switch (context.shown().clusterActivity().send(signal)) {
             case DELIVERED -> {
                 context.deadline().check(); // The signal may be for this session.
                 yield true;
@@ -68,7 +68,7 @@ record ActivityFunctions(SessionContext context, int processId) {
     /// has.
     private String sender() {
         SessionAccess access = context.access();
-        return context.clusterActivity().sessions().stream()
+        return context.shown().clusterActivity().sessions().stream()
                 .filter(other -> other.processId() == processId)
                 .map(SessionReport::user)
                 .filter(user ->
@@ -86,7 +86,7 @@ record ActivityFunctions(SessionContext context, int processId) {
                     SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");
         if (!send(true)) return false;
         long startMicros = context.functions().clockUnixMicros();
-        while (timeoutMillis > 0 && context.clusterActivity().stillExists(processId)) {
+        while (timeoutMillis > 0 && context.shown().clusterActivity().stillExists(processId)) {
             if ((context.functions().clockUnixMicros() - startMicros) / 1000 >= timeoutMillis)
                 return warn(
                         "backend with PID "

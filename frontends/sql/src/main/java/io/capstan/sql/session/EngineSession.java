@@ -41,7 +41,7 @@ final class EngineSession implements SqlSession {
         this.runner = new StatementRunner(context);
         this.offers = new LoopOffers(context);
         context.useRoutines(new SessionRoutines(this));
-        context.showPreparedStatements(new NamedStatements(this)::all);
+        context.shown().showPreparedStatements(new NamedStatements(this)::all);
     }
 
     SessionContext context() {
@@ -146,7 +146,7 @@ final class EngineSession implements SqlSession {
 
     private void becomeIdle() {
         TransactionState state = context.state();
-        context.forgetClusterActivity();
+        context.shown().forgetClusterActivity();
         context.activity().end(state.status(), state.isInBlock() ? state.startMicros() : 0);
         context.accounting().endText();
         // Under READ COMMITTED, only an open cursor still needs the old versions of its snapshot.

@@ -7,26 +7,20 @@ import io.capstan.sql.access.AccessSession;
 import io.capstan.sql.access.RowSecurityRules;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
-import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.activity.CommandProgress;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.VariableValues;
-import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.BaseTable;
-import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
-import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowPolicies;
 import io.capstan.sql.relation.TableStatistics;
-import io.capstan.sql.schema.PolicyConstraint;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -35,15 +29,11 @@ import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
-import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SqlPrivilege;
-import io.capstan.sql.system.SystemCatalog;
-import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.statistics.SessionStatistics;
-import io.capstan.sql.table.statistics.StatisticsSummary;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Sequences;
@@ -54,21 +44,15 @@ import io.capstan.sql.table.write.RowIds;
 import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
-import io.capstan.sql.type.TypeContext;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The session as its statements see it.
 final class SessionContext implements WriteContext, PlanningContext, AccessSession {
-    /// The names and plans of so many search paths are kept, for functions that set their own.
-    private static final int MAX_EARLIER_NAMES = 8;
-
     /// What is put aside while a statement runs inside another.
     record Enclosing(
             @Nullable StatementWrites writes,
@@ -88,20 +72,15 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final SessionDirectory directory;
     private final Optional<AccessPolicy> policy;
     private final MemoryAccounting accounting;
-    private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private final Map<Keyspace, List<KvShards.Shard>> shards = new LinkedHashMap<>();
-    private @Nullable CatalogNamespace names;
+    private final SessionNames names;
+    private final ShownState shown = new ShownState(this);
     private @Nullable StatementWrites writes;
-    private @Nullable SqlCatalog shownCatalog;
     private @Nullable SqlCatalog todaysCatalog;
-    private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
-    private @Nullable Map<Integer, StatisticsSummary> shownStatistics;
-    private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
     private boolean repeatable;
     private boolean restartable;
     private final RoutineNotices routineNotices = new RoutineNotices();
-    private final List<CatalogNamespace> earlierNames = new ArrayList<>();
     private @Nullable SessionRoutines routines;
     private StatementView view = new StatementView();
     private boolean catalogVerifiedForRoutines;
@@ -144,6 +123,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                         accounting.statement().outlasting(), environment.memory().limitBytes() / 2);
         this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
+        this.names = new SessionNames(this, values);
     }
 
     SessionAccess access() {
@@ -244,19 +224,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return directory;
     }
 
-    ClusterActivity clusterActivity() {
-        if (clusterActivity == null)
-            clusterActivity =
-                    new ClusterActivity(
-                            directory,
-                            deadline,
-                            text -> settings.notice(Notice.warning(SqlState.WARNING, text)));
-        return clusterActivity;
-    }
-
-    /// The next statement sees the other sessions as they are then.
-    void forgetClusterActivity() {
-        clusterActivity = null;
+    ShownState shown() {
+        return shown;
     }
 
     /// Forgets what an earlier statement or attempt has left.
@@ -268,8 +237,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         access.beginStatement();
         todaysCatalog = null;
         writes = null;
-        shownCatalog = null;
-        shownStatistics = null;
+        shown.beginAttempt();
         shards.clear();
         functionUsedCatalog = false;
         repeatable = true;
@@ -358,31 +326,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return names();
     }
 
-    void showPreparedStatements(Supplier<List<SystemSession.Prepared>> source) {
-        preparedStatements = source;
-    }
-
-    List<SystemSession.Prepared> preparedStatements() {
-        return preparedStatements.get();
-    }
-
-    /// The catalog for system tables and their functions, which ask for it once per row.
-    SqlCatalog shownCatalog() {
-        CatalogNamespace current = namesForFunction();
-        if (shownCatalog == null)
-            shownCatalog =
-                    settings.isDumping()
-                            ? PolicyConstraint.inPlaceOfOptions(current.catalog())
-                            : current.catalogWithKeyValueTables();
-        return shownCatalog;
-    }
-
-    Map<Integer, StatisticsSummary> shownStatistics() {
-        if (shownStatistics == null)
-            shownStatistics = statistics.summaries(settings.parsed().level());
-        return shownStatistics;
-    }
-
     boolean functionUsedCatalog() {
         return functionUsedCatalog;
     }
@@ -417,32 +360,12 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                 transaction == null
                         ? settings.parsed().searchPath()
                         : access.usable(settings.parsed().searchPath());
-        if (names == null || !names.isFor(catalog, searchPath)) {
-            writableTables.clear();
-            shownCatalog = null;
-            names = namesFor(catalog, searchPath);
-        }
-        return names;
-    }
-
-    private CatalogNamespace namesFor(SqlCatalog catalog, List<String> searchPath) {
-        earlierNames.removeIf(earlier -> !earlier.catalog().equals(catalog));
-        for (CatalogNamespace earlier : earlierNames)
-            if (earlier.isFor(catalog, searchPath)) return earlier;
-        if (earlierNames.size() == MAX_EARLIER_NAMES) earlierNames.removeFirst();
-        earlierNames.add(
-                new CatalogNamespace(
-                        catalog,
-                        searchPath,
-                        database,
-                        new BuiltInNames(values, Optional.of(this))));
-        return earlierNames.getLast();
+        return names.of(catalog, searchPath);
     }
 
     @Override
     public WritableTable writable(TableDefinition table) {
-        CatalogNamespace current = names();
-        return writableTables.computeIfAbsent(table, _ -> new WritableTable(current, table));
+        return names.writable(names(), table);
     }
 
     @Override
@@ -535,25 +458,5 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     MemoryAccounting accounting() {
         return accounting;
-    }
-
-    /// The functions and system tables that every database has.
-    private record BuiltInNames(TypeContext typeContext, Optional<PlanningContext> planning)
-            implements Namespace {
-        @Override
-        public Optional<Relation> relation(@Nullable String schema, String name) {
-            return schema == null ? Optional.empty() : SystemCatalog.relation(schema, name);
-        }
-
-        @Override
-        public FunctionCatalog functions() {
-            return SessionFunctions.CATALOG;
-        }
-
-        @Override
-        public Namespace asOf(Expr time) {
-            var context = (SessionContext) planning.orElseThrow();
-            return context.state().pastReads().names(time, context);
-        }
     }
 }

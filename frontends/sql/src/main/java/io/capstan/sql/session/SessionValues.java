@@ -174,7 +174,7 @@ final class SessionValues
 
     @Override
     public List<Prepared> preparedStatements() {
-        return context.preparedStatements();
+        return context.shown().preparedStatements();
     }
 
     @Override
@@ -206,7 +206,7 @@ final class SessionValues
 
     @Override
     public SqlCatalog catalog() {
-        return context.shownCatalog();
+        return context.shown().catalog();
     }
 
     @Override
@@ -293,7 +293,7 @@ final class SessionValues
 
     @Override
     public ClusterActivity clusterActivity() {
-        return context.clusterActivity();
+        return context.shown().clusterActivity();
     }
 
     @Override
@@ -323,7 +323,7 @@ final class SessionValues
 
     @Override
     public StatisticsSummary statisticsSummary(int tableOid) {
-        return context.shownStatistics().getOrDefault(tableOid, StatisticsSummary.NONE);
+        return context.shown().statistics().getOrDefault(tableOid, StatisticsSummary.NONE);
     }
 
     @Override

@@ -92,7 +92,7 @@ final class StatementPortal implements Portal {
     private void begin() {
         if (begun) return;
         begun = true;
-        context.forgetClusterActivity();
+        context.shown().forgetClusterActivity();
         context.deadline().start();
         startMicros = context.deadline().startMicros() - context.activity().idleMicros();
     }

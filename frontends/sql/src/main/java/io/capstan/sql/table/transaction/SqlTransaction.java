@@ -13,7 +13,6 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,14 +54,13 @@ public final class SqlTransaction {
     private final SchemaChecks checks;
     private final StatementReads reads;
     private final TableLocks tableLocks;
-    private final Set<Integer> writtenTableOids = new LinkedHashSet<>();
+    private final TableDependencies dependencies;
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
     private final Set<Integer> usedTableOids = new LinkedHashSet<>();
     private SqlCatalog committed;
     private @Nullable SqlCatalog edited;
     private @Nullable SchemaChange schemaChange;
     private boolean needsNoCatalogRead;
-    private boolean holdsLocks;
     private boolean inBlock;
     private boolean loadsInStatement;
     private boolean optimistic;
@@ -84,6 +81,7 @@ public final class SqlTransaction {
         this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
+        this.dependencies = new TableDependencies(database, checks, tableLocks);
         this.reads = new StatementReads(database.waitLimit());
     }
 
@@ -277,55 +275,24 @@ public final class SqlTransaction {
 
     /// For a write: lets the commit fail if the table has changed or is fenced by then.
     public void dependOn(TableDefinition table) {
-        writtenTableOids.add(table.oid());
+        dependencies.noteWrite(table);
         dependOnLocks(table);
     }
 
     /// The same for row locks, which conflict with fewer table locks.
-    ///
-    /// A schema change takes the table lock at once, because it cannot repeat a statement that has
-    /// met a fence in the middle of a load.
     public void dependOnLocks(TableDefinition table) {
         if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         if (!TableVersionRow.existsFor(table)
                 || !(committed.entry(table.oid()).orElse(null) instanceof TableDefinition stored))
             return;
-        checks.addWritten(TableVersionRow.of(stored));
-        if (schemaChange != null || tableLocks.mode(table.oid()) != null) lockForDependency(stored);
-    }
-
-    private void lockForDependency(TableDefinition table) {
-        lockTable(table, neededMode(table.oid()));
-        removeStaleFence(TableVersionRow.of(table));
-    }
-
-    private TableLockMode neededMode(int tableOid) {
-        return writtenTableOids.contains(tableOid)
-                ? TableLockMode.ROW_EXCLUSIVE
-                : TableLockMode.ROW_SHARE;
-    }
-
-    private void lockTable(TableDefinition table, TableLockMode mode) {
-        TableLocks.Wait wait = holdsLocks ? TableLocks.Wait.SHORT : TableLocks.Wait.UNLIMITED;
-        tableLocks.lock(table, mode, schemaChange != null ? TableLocks.Wait.LONG : wait);
-    }
-
-    private void removeStaleFence(TableVersionRow row) {
-        tableLocks
-                .fences()
-                .removeStale(row, Objects.requireNonNull(tableLocks.mode(row.tableOid())));
+        dependencies.add(stored);
     }
 
     /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement
     /// is repeated, and finds what the names mean now.
     public void lockExplicitly(
             List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
-        TableLocks.Wait wait =
-                holdsLocks || schemaChange != null
-                        ? TableLocks.Wait.LONG
-                        : TableLocks.Wait.UNLIMITED;
-        for (RelationDefinition relation : relations)
-            tableLocks.lock(relation, mode, waits ? wait : TableLocks.Wait.NEVER);
+        dependencies.lockExplicitly(relations, mode, waits);
         store.beginStatement();
         checks.beginStatement();
         verifyCatalog();
@@ -365,7 +332,7 @@ public final class SqlTransaction {
                 checks.isTrusted(TableVersionRow.of(table), committed)
                         ? lock.apply(store)
                         : read(lock);
-        holdsLocks = true;
+        dependencies.noteRowLock();
         return result;
     }
 
@@ -375,9 +342,7 @@ public final class SqlTransaction {
     /// the old rows.
     public void requireLockedTablesUnchanged() {
         if (isolation != Isolation.READ_COMMITTED || schemaChange != null || optimistic) return;
-        List<TableVersionRow> locked = checks.written();
-        if (!database.computeSeparately(separate -> stillCurrent(locked, separate)).equals(locked))
-            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+        dependencies.requireUnchanged();
     }
 
     /// Call it before a check over several rows fails. A lock ends with its leader, and others may
@@ -400,7 +365,7 @@ public final class SqlTransaction {
     }
 
     boolean writesOrLocks() {
-        return holdsLocks || schemaChange != null || !checks.written().isEmpty();
+        return dependencies.holdsRowLocks() || schemaChange != null || !checks.written().isEmpty();
     }
 
     boolean blocksOthers() {
@@ -458,7 +423,7 @@ public final class SqlTransaction {
         rollbackTo(beforeStatement);
         store.beginStatement();
         if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
-        if (!guessed) awaitFences(suspects, this::neededMode);
+        if (!guessed) dependencies.awaitFences(suspects, committed);
     }
 
     /// Switches to the catalog of this version. Returns whether it is another one.
@@ -470,28 +435,6 @@ public final class SqlTransaction {
             throw SchemaChange.conflict();
         committed = found;
         return true;
-    }
-
-    /// Locks those of the tables that are fenced, which waits for the fences' holders.
-    private void awaitFences(List<TableVersionRow> suspects, IntFunction<TableLockMode> mode) {
-        List<TableVersionRow> fenced =
-                database.computeSeparately(separate ->
-                        stillCurrent(suspects, separate).stream()
-                                .filter(row ->
-                                        TableVersionRow.fenceMode(row.read(separate)) != null)
-                                .sorted(Comparator.comparingInt(TableVersionRow::tableOid))
-                                .toList());
-        for (TableVersionRow row : fenced)
-            lockTable(committed.table(row.tableOid()), mode.apply(row.tableOid()));
-        database.computeSeparately(separate -> stillCurrent(fenced, separate))
-                .forEach(this::removeStaleFence);
-    }
-
-    /// The version row of a table that has changed may be gone, with its keyspace.
-    private List<TableVersionRow> stillCurrent(List<TableVersionRow> rows, KvTransaction separate) {
-        if (rows.isEmpty()) return rows;
-        SqlCatalog newest = database.readCatalog(separate);
-        return rows.stream().filter(row -> row.isCurrentIn(newest)).toList();
     }
 
     /// Waits for other schema changes to end, and switches to the newest catalog.
@@ -506,8 +449,7 @@ public final class SqlTransaction {
         if (schemaChange == null) {
             database.beginSchemaChange(committed);
             schemaChange = new SchemaChange(database, store, committed, isolation, tableLocks);
-            for (TableVersionRow row : checks.written())
-                lockForDependency(committed.table(row.tableOid()));
+            dependencies.beginSchemaChange(committed);
         }
         checks.catalogLocked();
         return schemaChange;
@@ -545,22 +487,14 @@ public final class SqlTransaction {
     /// some are older than the savepoint or still needed.
     public void rollbackToNamed(Savepoint savepoint) {
         rollbackTo(savepoint);
-        if (!savepoint.hadTableLocks && schemaChange == null && lockedDependencies().isEmpty())
+        if (!savepoint.hadTableLocks && schemaChange == null && !dependencies.needTableLocks())
             tableLocks.releaseAll();
-    }
-
-    private List<TableVersionRow> lockedDependencies() {
-        if (tableLocks.isEmpty()) return List.of();
-        return checks.written().stream()
-                .filter(row -> tableLocks.mode(row.tableOid()) != null)
-                .toList();
     }
 
     /// After a failure, the caller rolls back.
     public void commit(Supplier<CommitProtocol> protocol) {
         if (writesOrLocks()) store.useCommitProtocol(protocol.get());
-        for (TableVersionRow row : lockedDependencies())
-            lockForDependency(committed.table(row.tableOid()));
+        dependencies.completeTableLocks(committed);
         if (schemaChange == null) {
             commitRows();
             database.temporary().commit(committed);
@@ -568,11 +502,7 @@ public final class SqlTransaction {
         }
         SchemaChange change = lockCatalog();
         change.lockChanged(catalog());
-        for (TableVersionRow row : checks.written())
-            tableLocks
-                    .fences()
-                    .requireVersion(
-                            row, Objects.requireNonNull(tableLocks.mode(row.tableOid())), store);
+        dependencies.requireVersions(store);
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());
         store.commit();
@@ -582,16 +512,12 @@ public final class SqlTransaction {
 
     private void commitRows() {
         if (writesOrLocks()) tableLocks.fences().endWithCommit(store);
-        List<TableVersionRow> dependencies = checks.expectAtCommit();
+        List<TableVersionRow> expected = checks.expectAtCommit();
         try {
             store.commit();
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
-            holdsLocks = false;
-            // Lets a retry succeed. A block's retry does not keep the lock, so the fence must be
-            // gone.
-            awaitFences(
-                    dependencies, inBlock ? _ -> TableLockMode.ROW_EXCLUSIVE : this::neededMode);
+            dependencies.prepareRetry(expected, committed, inBlock);
             throw SchemaChange.conflict();
         }
     }

@@ -51,7 +51,8 @@ final class TriggeredChanges {
         this.writes = context.writes();
         this.checks = checks;
         this.assigned = new ArrayList<>(assigned.size());
-        for (int position : assigned) this.assigned.add(table.definition().columns().get(position).name());
+        for (int position : assigned)
+            this.assigned.add(table.definition().columns().get(position).name());
 
         context.view().uses(table.definition());
         group =

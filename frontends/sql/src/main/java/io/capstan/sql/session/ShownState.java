@@ -1,0 +1,79 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.activity.ClusterActivity;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.PolicyConstraint;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.system.SystemSession;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.statistics.StatisticsSummary;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What system tables and their functions show a session. Each part is fetched when it is first
+/// needed, and then kept, so that all rows of a statement agree.
+final class ShownState {
+    private final SessionContext context;
+    private @Nullable SqlCatalog catalog;
+    private @Nullable Map<Integer, StatisticsSummary> statistics;
+    private @Nullable ClusterActivity clusterActivity;
+    private Supplier<List<SystemSession.Prepared>> preparedStatements = List::of;
+
+    ShownState(SessionContext context) {
+        this.context = context;
+    }
+
+    void beginAttempt() {
+        catalog = null;
+        statistics = null;
+    }
+
+    void forgetCatalog() {
+        catalog = null;
+    }
+
+    ClusterActivity clusterActivity() {
+        if (clusterActivity == null)
+            clusterActivity =
+                    new ClusterActivity(
+                            context.directory(),
+                            context.deadline(),
+                            text ->
+                                    context.settings()
+                                            .notice(Notice.warning(SqlState.WARNING, text)));
+        return clusterActivity;
+    }
+
+    /// The next statement sees the other sessions as they are then.
+    void forgetClusterActivity() {
+        clusterActivity = null;
+    }
+
+    void showPreparedStatements(Supplier<List<SystemSession.Prepared>> source) {
+        preparedStatements = source;
+    }
+
+    List<SystemSession.Prepared> preparedStatements() {
+        return preparedStatements.get();
+    }
+
+    /// The catalog for system tables and their functions, which ask for it once per row.
+    SqlCatalog catalog() {
+        CatalogNamespace current = context.namesForFunction();
+        if (catalog == null)
+            catalog =
+                    context.settings().isDumping()
+                            ? PolicyConstraint.inPlaceOfOptions(current.catalog())
+                            : current.catalogWithKeyValueTables();
+        return catalog;
+    }
+
+    Map<Integer, StatisticsSummary> statistics() {
+        if (statistics == null)
+            statistics = context.statistics().summaries(context.settings().parsed().level());
+        return statistics;
+    }
+}
