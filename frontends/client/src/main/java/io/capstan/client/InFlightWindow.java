@@ -135,7 +135,7 @@ final class InFlightWindow {
         return inFlight.isEmpty() ? lastNumber + 1 : inFlight.firstKey();
     }
 
-    private boolean hasRoom() {
+    boolean hasRoom() {
         return inFlight.size() < options.maxInFlight()
                 && (inFlight.isEmpty()
                         || lastNumber + 1 - inFlight.firstKey() < ClientOptions.WINDOW);

@@ -58,6 +58,9 @@ final class OpenRequests {
     private final List<RequestResult> results = new ArrayList<>();
     private long lastTicket;
 
+    /// See [PortSession#share].
+    boolean isShared;
+
     OpenRequests(NodeId endpoint, ClientId id, ClientOptions options, Randomness random) {
         window = new InFlightWindow(endpoint, id, options);
         schedule = new RetrySchedule(options, random);
@@ -93,7 +96,7 @@ final class OpenRequests {
 
     private void add(PendingRequest pending) {
         unfinished.put(pending.ticket, pending);
-        pending.orderedIn = replaced.withPredecessors(pending.request.table());
+        pending.orderedIn = isShared ? List.of() : replaced.withPredecessors(pending.request.table());
         if (order.start(pending)) window.enqueue(pending);
         schedule.scheduleDeadline(pending);
     }

@@ -59,6 +59,19 @@ public final class PortSession implements SessionCore {
         return ticket;
     }
 
+    /// Makes this the session of many clients, whose requests have nothing to do with each other.
+    /// It then keeps neither the order of writes nor what it has seen.
+    @Internal
+    public void share() {
+        open.isShared = true;
+    }
+
+    /// Whether a request would be sent at once.
+    @Internal
+    public boolean hasRoom() {
+        return open.window.waiting() == 0 && open.window.hasRoom();
+    }
+
     private void sendWaiting(long now) {
         open.sendWaiting(now, pending -> attempt(pending, now));
     }
@@ -109,7 +122,7 @@ public final class PortSession implements SessionCore {
             open.confirmStartTime(pending, done.stamp());
             return;
         }
-        if (!Session.ignores(pending.request)) open.session.observe(done, port.time());
+        if (!open.isShared && !Session.ignores(pending.request)) open.session.observe(done, port.time());
         open.finish(pending, done, contact, now);
     }
 

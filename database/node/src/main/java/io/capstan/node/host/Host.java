@@ -64,6 +64,7 @@ public final class Host {
     private final MetricsBuilder metrics;
     private final LocalStatistics statistics;
     private final Catalog catalog;
+    private final ClusterKnowledge knowledge;
     private final Supplier<Optional<BalanceReport>> balance;
     private long turns;
     private boolean hasUnsentAnswers;
@@ -114,6 +115,7 @@ public final class Host {
         metrics = wiring.metrics();
         statistics = wiring.dispatch.statistics.local();
         catalog = wiring.base.catalog;
+        knowledge = new ClusterKnowledge(catalog, wiring.dispatch.actors.liveness::liveness, requests.router()::leader);
         balance = wiring.balance();
         wiring.recover();
     }
@@ -262,6 +264,10 @@ public final class Host {
     /// How often the node has gone through all shards of the cluster.
     public long catalogScans() {
         return catalog.scans();
+    }
+
+    public ClusterKnowledge knowledge() {
+        return knowledge;
     }
 
     /// Makes the node secure. Call it before the first turn.

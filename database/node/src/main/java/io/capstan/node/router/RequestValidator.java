@@ -1,5 +1,6 @@
 package io.capstan.node.router;
 
+import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.TablePolicy;
@@ -55,7 +56,8 @@ public final class RequestValidator {
         }
         if (request.operation() instanceof Command command
                 && writesSystemTable(request)
-                && !changesHolds(request, command))
+                && !changesHolds(request, command)
+                && !(GatewayAddresses.isChange(command) && catalog.clusterVersion() >= Feature.GATEWAYS.since()))
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.SYSTEM_TABLE,

@@ -85,6 +85,10 @@ final class NodeEventLoop implements DeviceCompletions {
         scheduleTurn();
     }
 
+    long heldUntil() {
+        return process.isInTurn() ? Math.max(pausedUntil, world.now() + MICRO) : pausedUntil;
+    }
+
     RequestPort requestPort() {
         return new WakingPort(host().requestPort(), () -> notifyHost(_ -> {}));
     }

@@ -146,6 +146,16 @@ public final class SimNode implements Endpoint {
         return eventLoop.requestPort();
     }
 
+    /// The host of the running process, for code that shares its thread.
+    public Host host() {
+        return eventLoop.host();
+    }
+
+    /// Such code cannot run before this time, because the node is paused.
+    public long heldUntil() {
+        return eventLoop.heldUntil();
+    }
+
     /// From its next start on the node runs a program that supports other cluster versions.
     public void install(ProgramVersions other) {
         program = other;

@@ -1,0 +1,83 @@
+package io.capstan.serving.node;
+
+import io.capstan.client.ClientRequest;
+import io.capstan.client.Requester;
+import io.capstan.client.transaction.AsyncResult;
+import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.TransactionFailure;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.client.transaction.TransactionPort;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.ClusterView;
+import io.capstan.serving.cluster.GatewayLoop;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The requests of one requester, through a pool of sessions.
+record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Requester requester)
+        implements Cluster, TransactionPort {
+
+    @Override
+    public void submit(ClientRequest request, Consumer<Outcome> then) {
+        sessions.submit(request, requester, then);
+    }
+
+    @Override
+    public <T> void transact(
+            TransactionOptions options,
+            Function<TransactionCore, AsyncResult<T>> program,
+            Consumer<T> committed,
+            Consumer<Outcome> failed) {
+        TransactionId id = new TransactionId(Math.max(loop.wallMillis(), view.time().millis()), loop.randomLong());
+        run(
+                AsyncResult.from(() -> AsyncResult.of(TransactionCore.begin(this, id, options, TransactionLimits.MAX_PART_ROWS))),
+                program,
+                value -> loop.execute(() -> committed.accept(value)),
+                failure -> loop.execute(() -> failed.accept(failure.outcome())));
+    }
+
+    private <T> void run(
+            AsyncResult<TransactionCore> begun,
+            Function<TransactionCore, AsyncResult<T>> program,
+            Consumer<T> committed,
+            Consumer<TransactionFailure> failed) {
+        begun.whenDone(
+                transaction ->
+                        AsyncResult.from(() -> program.apply(transaction))
+                                .then(value -> transaction.commit().map(_ -> value))
+                                .whenDone(
+                                        committed,
+                                        failure -> {
+                                            transaction.rollback();
+                                            if (transaction.canRunAgain()) run(transaction.nextRun(), program, committed, failed);
+                                            else failed.accept(failure);
+                                        }),
+                failed);
+    }
+
+    @Override
+    public void ensureTable(String name, Map<String, String> options, Consumer<TableEntry> ready, Consumer<Outcome> failed) {
+        loop.execute(new TableCreation(this, name, options, ready, failed)::start);
+    }
+
+    @Override
+    public long monotonicNanos() {
+        return loop.monotonicNanos();
+    }
+
+    @Override
+    public Duration requestDeadline() {
+        return DEADLINE;
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        var _ = loop.schedule(delay, task);
+    }
+}

@@ -1,0 +1,134 @@
+package io.capstan.serving.node;
+
+import io.capstan.client.ClientOptions;
+import io.capstan.client.ClientRequest;
+import io.capstan.client.PortSession;
+import io.capstan.client.RequestResult;
+import io.capstan.client.Requester;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.time.HybridTime;
+import io.capstan.serving.cluster.GatewayLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Sends the requests of many clients through a few sessions of the request port.
+///
+/// A session has [ClientOptions#WINDOW] numbers in flight, so one slow request would hold up all
+/// others. A request therefore takes the first session with room. Every write begins after all
+/// writes that the pool has finished, whichever sessions they took.
+public final class SessionPool {
+    /// With all of them full, requests wait in the sessions, which shed load as a client does.
+    private static final int MAX_SESSIONS = 16;
+
+    private final GatewayLoop loop;
+    private final PortAccess access;
+    private final NodeId self;
+    private final List<PooledSession> sessions = new ArrayList<>();
+    private SessionToken newestWrite = SessionToken.NONE;
+    private int overflows;
+
+    public SessionPool(GatewayLoop loop, PortAccess access, NodeId self) {
+        this.loop = loop;
+        this.access = access;
+        this.self = self;
+    }
+
+    public void submit(ClientRequest request, Requester requester, Consumer<Outcome> then) {
+        sessionWithRoom().submit(request, requester, then);
+    }
+
+    private PooledSession sessionWithRoom() {
+        for (PooledSession each : sessions) if (each.session.hasRoom()) return each;
+        if (sessions.size() == MAX_SESSIONS) return sessions.get(Math.floorMod(overflows++, MAX_SESSIONS));
+        sessions.add(new PooledSession());
+        return sessions.getLast();
+    }
+
+    /// Ends the open requests as refused or unknown.
+    public void close() {
+        List<PooledSession> open = List.copyOf(sessions);
+        sessions.clear();
+        open.forEach(PooledSession::close);
+    }
+
+    private final class PooledSession {
+        private final NodeId endpoint = NodeId.client(loop.randomLong());
+        private final PortSession session;
+        private final Map<Long, Consumer<Outcome>> callbacks = new LinkedHashMap<>();
+        private final Runnable drain = this::drain;
+        private boolean isDrainScheduled;
+        private long timerNanos = Long.MAX_VALUE;
+        private Runnable cancelTimer = () -> {};
+
+        PooledSession() {
+            access.open().accept(endpoint);
+            session = new PortSession(access.port(), this::answered, endpoint, new ClientId(loop.randomLong()), self, new Randomness(loop.randomLong()), ClientOptions.DEFAULT);
+            session.share();
+        }
+
+        void submit(ClientRequest request, Requester requester, Consumer<Outcome> then) {
+            if (newestWrite.seen().isAfter(session.session().token().seen())) session.session().merge(newestWrite);
+            callbacks.put(session.submit(loop.monotonicNanos(), loop.wallMillis(), request, requester), then);
+            drainSoon();
+        }
+
+        /// Called in the host's turn, so the callbacks run after it.
+        private void answered(RequestId id, Outcome outcome) {
+            session.answered(id, outcome, loop.monotonicNanos());
+            drainSoon();
+        }
+
+        private void drainSoon() {
+            if (!isDrainScheduled) loop.execute(drain);
+            isDrainScheduled = true;
+        }
+
+        private void drain() {
+            isDrainScheduled = false;
+            for (RequestResult result : session.drainResults()) finish(result);
+            long next = session.nextTimerNanos();
+            if (next >= timerNanos) return;
+            cancelTimer.run();
+            timerNanos = next;
+            cancelTimer = loop.schedule(Duration.ofNanos(Math.max(0, next - loop.monotonicNanos())), this::elapsed);
+        }
+
+        private void finish(RequestResult result) {
+            if (result.outcome() instanceof Outcome.Done done
+                    && !(done.result() instanceof Result.Rows)
+                    && done.stamp().isAfter(newestWrite.seen()))
+                newestWrite = new SessionToken(done.stamp(), HybridTime.ZERO, new TreeMap<>());
+            try {
+                Objects.requireNonNull(callbacks.remove(result.ticket())).accept(result.outcome());
+            } catch (RuntimeException | StackOverflowError defect) {
+                // The other clients must still get their answers.
+                loop.reportDefect(defect);
+            }
+        }
+
+        private void elapsed() {
+            timerNanos = Long.MAX_VALUE;
+            session.elapsed(loop.monotonicNanos());
+            drain();
+        }
+
+        void close() {
+            cancelTimer.run();
+            session.close(loop.monotonicNanos());
+            access.close().accept(endpoint);
+            drainSoon();
+        }
+    }
+}
