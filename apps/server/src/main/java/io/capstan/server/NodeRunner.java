@@ -103,6 +103,7 @@ public final class NodeRunner implements AutoCloseable {
     private final NodeSessions openSessions;
     private final ClusterSessions sqlSessions;
     private final NodeSagas sagas;
+    private final NodeGateways gateways;
 
     /// Opened last, so that clients with several hosts pass over a node that is not ready.
     private volatile Optional<Listener> sqlPort = Optional.empty();
@@ -249,6 +250,7 @@ public final class NodeRunner implements AutoCloseable {
                     register(
                             new NodeSagas(
                                     name(), local, settings.sagaHosts(), sqlSessions, security));
+            gateways = register(new NodeGateways(settings.gateways(), host, local, security, telemetry));
             host.passSagaRequestsTo(this::answerSagaRequest);
             metrics.registerSagas(sagas::counts, sagas::openBreakers);
             joinVerifier.ifPresent(JoinVerifier::verify);
@@ -277,6 +279,7 @@ public final class NodeRunner implements AutoCloseable {
         }
         folder.markAsOriginal();
         if (sqlPort.isEmpty()) {
+            gateways.open(loops);
             openSqlPort();
             sagas.start();
         }
@@ -328,6 +331,11 @@ public final class NodeRunner implements AutoCloseable {
     /// Where the node listens for PostgreSQL clients, once it is ready.
     public InetSocketAddress sqlAddress() {
         return sqlPort.orElseThrow().address();
+    }
+
+    /// Where its gateways listen, once it is ready.
+    public SortedMap<GatewayKind, InetSocketAddress> gatewayAddresses() {
+        return gateways.addresses();
     }
 
     private Optional<String> waitsFor() {
@@ -488,6 +496,7 @@ public final class NodeRunner implements AutoCloseable {
     public void drain() {
         admin.markStopping();
         telemetry.logStopping();
+        gateways.close();
         sqlPort.ifPresent(Listener::close);
         sagas.close();
         long until = System.nanoTime() + MAX_DRAIN.toNanos();
@@ -534,6 +543,7 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     private void stopLoop() {
+        gateways.close();
         // Sessions need the loop to roll back.
         sqlPort.ifPresent(Listener::close);
         sagas.close();

@@ -17,6 +17,7 @@ import java.util.Optional;
 /// - `listen`: where it listens for peers and clients.
 /// - `admin`: where it listens for HTTP requests of people and tools.
 /// - `sql`: its port for PostgreSQL clients.
+/// - `gateways`: its ports for the clients of DynamoDB, Cassandra and etcd.
 /// - `data`: its folder.
 /// - `loseUnsyncedWrites`: keep unsynced bytes in process memory, so that `kill -9` reveals a
 ///   missing sync ([io.capstan.server.port.disk.UnsyncedLossDisk]).
@@ -31,7 +32,7 @@ public record NodeSettings(
         BootstrapSource bootstrapSource,
         InetSocketAddress listen,
         InetSocketAddress admin,
-        PostgresSettings sql,
+        PostgresSettings sql, GatewaySettings gateways,
         Path data,
         boolean loseUnsyncedWrites,
         int loops,
@@ -61,7 +62,7 @@ public record NodeSettings(
                 bootstrapSource,
                 listen,
                 admin,
-                PostgresSettings.onLoopback(0),
+                PostgresSettings.onLoopback(0), GatewaySettings.NONE,
                 data,
                 loseUnsyncedWrites,
                 loops,

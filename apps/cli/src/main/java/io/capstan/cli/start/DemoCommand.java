@@ -147,7 +147,7 @@ public final class DemoCommand implements Callable<Integer> {
         OptionalInt base = port == null ? OptionalInt.empty() : OptionalInt.of(port);
         LocalCluster.Plan plan =
                 new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD)
-                        .withSagaHosts(hosts);
+                        .withSagaHosts(hosts).withGateways();
         Shutdown shutdown = new Shutdown();
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
@@ -241,6 +241,10 @@ public final class DemoCommand implements Callable<Integer> {
         String url = sqlServer + "/capstan";
         boolean defaultSqlPort = url.contains("@127.0.0.1:" + LocalPorts.SQL);
         terminal.out().println("sql: " + url);
+        for (GatewayKind kind : GatewayKind.values()) {
+            String prefix = kind == GatewayKind.CQL ? "" : scheme();
+            terminal.out().println(kind.word() + ": " + prefix + String.join("," + prefix, cluster.gatewayAddresses(kind)));
+        }
         terminal.out().println();
         terminal.out().println("Try:");
         security.map(DemoSecurity::shellLines)

@@ -210,7 +210,10 @@ public final class StartCommand implements Callable<Integer> {
                                 + " pid="
                                 + ProcessHandle.current().pid()
                                 + " sql="
-                                + Addresses.print(node.sqlAddress()));
+                                + Addresses.print(node.sqlAddress())
+                                + node.gatewayAddresses().entrySet().stream()
+                                        .map(port -> " " + port.getKey().word() + "=" + Addresses.print(port.getValue()))
+                                        .collect(Collectors.joining()));
         terminal.out().flush();
     }
 

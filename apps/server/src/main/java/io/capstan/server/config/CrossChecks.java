@@ -67,9 +67,16 @@ final class CrossChecks {
                             CrossChecks::checkDistinctSqlAddress),
                     new CrossCheck(
                             List.of(SqlSchema.LISTEN, INSECURE),
-                            given -> checkConfiguredExposure(given, SqlSchema.LISTEN)));
+                            given -> checkConfiguredExposure(given, SqlSchema.LISTEN)),
+                    gatewayCheck(GatewaySchema.listen(GatewayKind.DYNAMODB)),
+                    gatewayCheck(GatewaySchema.listen(GatewayKind.CQL)),
+                    gatewayCheck(GatewaySchema.listen(GatewayKind.ETCD)));
 
     private CrossChecks() {}
+
+    private static CrossCheck gatewayCheck(Setting<String> listen) {
+        return new CrossCheck(List.of(listen, INSECURE), given -> checkConfiguredExposure(given, listen));
+    }
 
     /// All violations, except those that involve a setting in `unread`: its default would be blamed
     /// for an invalid value.

@@ -51,7 +51,7 @@ public final class NodeSettingsFactory {
                 new BootstrapSource.JoinList(given.find(NodeSchema.JOIN).orElse(List.of())),
                 resolveListenAddress(given, NodeSchema.LISTEN),
                 resolveListenAddress(given, NodeSchema.ADMIN),
-                sql(given),
+                sql(given), gateways(given),
                 given.of(NodeSchema.DATA),
                 heldDisk,
                 number(given, NodeSchema.LOOPS),
@@ -84,6 +84,15 @@ public final class NodeSettingsFactory {
                 given.of(SqlSchema.MEMORY),
                 given.of(SqlSchema.TEMPORARY_FILES),
                 given.of(SqlSchema.MAX_SNAPSHOT_AGE));
+    }
+
+    private static GatewaySettings gateways(Configuration given) {
+        SortedMap<GatewayKind, ListenerSettings> ports = new TreeMap<>();
+        for (GatewayKind kind : GatewayKind.values())
+            if (given.find(GatewaySchema.listen(kind)).isPresent())
+                ports.put(kind, GatewaySettings.listener(resolveListenAddress(given, GatewaySchema.listen(kind)), false,
+                        number(given, GatewaySchema.MAX_CONNECTIONS), given.of(GatewaySchema.WRITE_TIMEOUT)));
+        return new GatewaySettings(ports, EndpointType.host(given.of(NodeSchema.ADVERTISE)));
     }
 
     private static InetSocketAddress resolveListenAddress(

@@ -21,6 +21,7 @@ public final class Schema {
     private static List<Setting<?>> all() {
         List<Setting<?>> all = new ArrayList<>(NodeSchema.ALL);
         all.addAll(SqlSchema.ALL);
+        all.addAll(GatewaySchema.ALL);
         all.addAll(RaftSchema.ALL);
         all.addAll(HostSchema.ALL);
         all.addAll(TelemetrySchema.ALL);

@@ -45,6 +45,10 @@ final class ConnectionInput {
         return isPaused;
     }
 
+    synchronized boolean isEmpty() {
+        return length == 0;
+    }
+
     synchronized Bytes take() {
         Reason reason = endReason;
         if (reason != null) throw new ConnectionEnded(reason);

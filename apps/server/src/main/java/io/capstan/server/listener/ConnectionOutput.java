@@ -22,6 +22,9 @@ final class ConnectionOutput {
     /// After so many pieces, the loop serves the host and the other connections.
     private static final int PIECES_AT_ONCE = 8;
 
+    /// A batch of writes counts as lag from this size on.
+    private static final int MAX_BATCH_BYTES = 32 << 10;
+
     private final Channel channel;
     private final Runnable afterDrain;
 
@@ -34,6 +37,7 @@ final class ConnectionOutput {
     // Only for the loop:
     private boolean isDraining;
     private long sentPieces;
+    private boolean batches;
 
     /// `afterDrain` runs on the loop whenever the socket has been offered what is queued.
     ConnectionOutput(Channel channel, Runnable afterDrain) {
@@ -42,12 +46,25 @@ final class ConnectionOutput {
     }
 
     void write(Bytes bytes) {
-        if (channel.eventLoop().inEventLoop()) {
+        if (batches) {
+            addToBatch(bytes);
+        } else if (channel.eventLoop().inEventLoop()) {
             add(bytes);
             drain();
         } else {
             addAndWait(bytes);
         }
+    }
+
+    /// From now on only the loop writes. All that its waiting tasks write leaves in one system call.
+    void batchWrites() {
+        batches = true;
+    }
+
+    private synchronized void addToBatch(Bytes bytes) {
+        add(bytes);
+        if (!isDrainScheduled && !isClosed) channel.eventLoop().execute(this::drainAsScheduled);
+        isDrainScheduled = true;
     }
 
     private synchronized void add(Bytes bytes) {
@@ -94,29 +111,37 @@ final class ConnectionOutput {
                 var _ = channel.eventLoop().schedule(this::drain, 0, TimeUnit.NANOSECONDS);
                 return;
             }
-            Bytes piece = takePiece();
-            if (piece == null) return;
-            ByteBuf buffer = channel.alloc().ioBuffer(piece.length()).writeBytes(piece.asBuffer());
+            ByteBuf buffer = takePiece();
+            if (buffer == null) return;
             var _ = channel.writeAndFlush(buffer, channel.voidPromise());
             sentPieces++;
         }
     }
 
-    private synchronized @Nullable Bytes takePiece() {
-        Bytes piece = queue.poll();
-        if (piece == null) return null;
-        if (piece.length() > PIECE_BYTES) {
-            queue.addFirst(piece.slice(PIECE_BYTES, piece.length()));
-            piece = piece.slice(0, PIECE_BYTES);
+    private synchronized @Nullable ByteBuf takePiece() {
+        if (queue.isEmpty()) return null;
+        int length = (int) Math.min(queuedBytes.get(), PIECE_BYTES);
+        ByteBuf piece = channel.alloc().ioBuffer(length);
+        for (int room = length; room > 0; room = length - piece.readableBytes()) {
+            Bytes next = queue.remove();
+            if (next.length() > room) {
+                queue.addFirst(next.slice(room, next.length()));
+                next = next.slice(0, room);
+            }
+            piece.writeBytes(next.asBuffer());
         }
         boolean mayBeAwaited = queuedBytes.get() > MAX_QUEUED_BYTES;
-        queuedBytes.addAndGet(-piece.length());
+        queuedBytes.addAndGet(-length);
         if (mayBeAwaited) notifyAll();
         return piece;
     }
 
     boolean isWritable() {
-        return queuedBytes.get() == 0 && channel.isWritable();
+        return queuedBytes.get() < (batches ? MAX_BATCH_BYTES : 1) && channel.isWritable();
+    }
+
+    long queuedBytes() {
+        return queuedBytes.get();
     }
 
     /// Grows as long as the client reads.

@@ -106,12 +106,18 @@ public final class Listener implements AutoCloseable {
         return connections.pool().waiting();
     }
 
+    /// Stops listening, and lets no further request begin. So several listeners can end together.
+    public void beginClosing() {
+        var _ = port.close().awaitUninterruptibly(OpenConnections.GRACE.toMillis());
+        connections.endAllInput();
+    }
+
     /// Stops listening and ends all sessions. Their transactions are rolled back. Not for the loop,
     /// which must still run.
     @Override
     public void close() {
         if (closed.getAndSet(true)) return;
-        var _ = port.close().awaitUninterruptibly(OpenConnections.GRACE.toMillis());
+        beginClosing();
         connections.closeAll();
     }
 }

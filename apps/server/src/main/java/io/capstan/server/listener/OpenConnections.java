@@ -132,9 +132,12 @@ public final class OpenConnections {
         refusals.refused(protocol.portName(), socket.peer(), why, words);
     }
 
-    /// Ends every session after its current statement, or else after [#GRACE].
-    void closeAll() {
+    void endAllInput() {
         List.copyOf(all).forEach(socket -> socket.endInput(ConnectionEnded.Reason.SHUTDOWN));
+    }
+
+    /// Every session ends after its current statement, or else after [#GRACE].
+    void closeAll() {
         awaitNone();
         List.copyOf(all).forEach(SocketConnection::abort);
         awaitNone();

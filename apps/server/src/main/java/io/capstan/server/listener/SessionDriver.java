@@ -17,7 +17,7 @@ final class SessionDriver {
     private final SocketConnection connection;
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final Runnable whenWoken = this::advanceAfterWake;
-    private @Nullable GatewaySession session;
+    private volatile @Nullable GatewaySession session;
     private boolean isAdvancing;
     private int wakesInARow;
 
@@ -28,6 +28,10 @@ final class SessionDriver {
 
     void start(GatewaySession opened) {
         session = opened;
+    }
+
+    boolean isRunning() {
+        return session != null;
     }
 
     /// False if it was stopped before.

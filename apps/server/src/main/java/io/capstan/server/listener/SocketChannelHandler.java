@@ -129,14 +129,16 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
 
     /// If not, the session is woken once it is.
     boolean isWritable() {
-        awaitsWritability = !output.isWritable();
-        return !awaitsWritability;
+        boolean isWritable = output.isWritable();
+        awaitsWritability |= !isWritable;
+        return isWritable;
     }
 
     private void drained() {
+        connection.outputLeft();
         if (!output.isWritable()) {
             watch();
-        } else if (state == State.DRAINING) {
+        } else if (state == State.DRAINING && output.queuedBytes() == 0) {
             state = State.FLUSHING;
             var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> linger());
         } else if (awaitsWritability) {

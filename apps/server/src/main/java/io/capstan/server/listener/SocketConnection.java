@@ -14,6 +14,7 @@ import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeTls;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
+import javax.net.ssl.SSLSession;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -22,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// A client's connection, as its session and the rest of the node see it.
 public final class SocketConnection implements ClientConnection, SessionSocket {
     static final ThreadLocal<@Nullable SessionSocket> CURRENT = new ThreadLocal<>();
+
+    /// Batched answers beyond this need credit.
+    private static final int FREE_OUTPUT_BYTES = 256 << 10;
+
+    /// A client that lags by more when another answer comes is disconnected.
+    private static final int MAX_OUTPUT_BYTES = 64 << 20;
 
     private final SocketChannel channel;
     private final OpenConnections shared;
@@ -33,6 +40,10 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     private volatile Requester requester = Requester.FOREGROUND;
     private volatile boolean cancelled;
     private volatile boolean hasClientLeft;
+
+    // Only for the loop:
+    private boolean batches;
+    private int outputCredit;
 
     SocketConnection(SocketChannel channel, OpenConnections shared) {
         this.channel = channel;
@@ -77,7 +88,53 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     @Override
     public void write(Bytes messages) {
+        if (batches && !chargeOutput(messages.length())) return;
         handler.output().write(messages);
+    }
+
+    /// For a session that has many requests in flight, and writes only on the loop. Its answers
+    /// leave together. Nothing stops them, so they are charged while they wait for the client.
+    public void batchWrites() {
+        batches = true;
+        handler.output().batchWrites();
+    }
+
+    private boolean chargeOutput(int bytes) {
+        long queued = handler.output().queuedBytes();
+        int missing = (int) (queued + bytes - FREE_OUTPUT_BYTES - outputCredit);
+        if (missing <= 0) return true;
+        if (!channel.isActive()) return false;
+        if (queued > MAX_OUTPUT_BYTES || !shared.creditBytes().tryAcquire(missing)) {
+            refuse(RefusalReason.DEAF, "too many answers wait for the client");
+            return false;
+        }
+        outputCredit += missing;
+        return true;
+    }
+
+    void outputLeft() {
+        if (outputCredit == 0) return;
+        int needed = (int) Math.max(0, handler.output().queuedBytes() - FREE_OUTPUT_BYTES);
+        shared.creditBytes().release(outputCredit - needed);
+        outputCredit = needed;
+    }
+
+    /// On a secure node, starts TLS if the client's first bytes do, and offers these protocols.
+    public void acceptTls(List<String> protocols) {
+        shared.security().ifPresent(secure -> secure.tls().accept(shared.protocol().portName(), channel, protocols));
+    }
+
+    /// Empty if the connection is not encrypted.
+    public Optional<SSLSession> tlsSession() {
+        return NodeTls.session(channel);
+    }
+
+    public boolean hasInput() {
+        return !handler.input().isEmpty();
+    }
+
+    public InetSocketAddress localAddress() {
+        return channel.localAddress();
     }
 
     @Override
@@ -87,15 +144,16 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     @Override
     public boolean reserve(int bytes) {
-        if (!shared.creditBytes().tryAcquire(bytes)) return false;
+        if (!driver.isRunning() || !shared.creditBytes().tryAcquire(bytes)) return false;
         reservedBytes.addAndGet(bytes);
         return true;
     }
 
     @Override
     public void release(int bytes) {
-        reservedBytes.addAndGet(-bytes);
-        shared.creditBytes().release(bytes);
+        // An answer that comes after the session has ended finds its credit returned.
+        int held = reservedBytes.getAndUpdate(before -> Math.max(0, before - bytes));
+        shared.creditBytes().release(Math.min(held, bytes));
     }
 
     @Override
@@ -217,11 +275,13 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     }
 
     void clientLeft() {
+        outputLeft();
         hasClientLeft = true;
         wake();
     }
 
-    void refuse(RefusalReason why, String words) {
+    /// Closes the socket at once, and counts that.
+    public void refuse(RefusalReason why, String words) {
         shared.report(this, why, words);
         abort();
     }

@@ -42,13 +42,14 @@ public final class LocalCluster implements AutoCloseable {
     /// - `heldDisk`: see [io.capstan.server.port.disk.UnsyncedLossDisk].
     /// - `loops`: event loops of each node, 1 to [EventLoops#MAX].
     /// - `sagaHosts`: the hosts that sagas may call.
+    /// - `hasGateways`: whether the nodes serve DynamoDB, CQL and etcd.
     public record Plan(
             Path folder,
             int nodes,
             OptionalInt basePort,
             boolean heldDisk,
             int loops,
-            AllowedHosts sagaHosts) {
+            AllowedHosts sagaHosts, boolean hasGateways) {
         public static final int MAX_NODES = 9;
 
         public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk) {
@@ -56,11 +57,15 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk, int loops) {
-            this(folder, nodes, basePort, heldDisk, loops, AllowedHosts.NONE);
+            this(folder, nodes, basePort, heldDisk, loops, AllowedHosts.NONE, false);
         }
 
         public Plan withSagaHosts(AllowedHosts hosts) {
-            return new Plan(folder, nodes, basePort, heldDisk, loops, hosts);
+            return new Plan(folder, nodes, basePort, heldDisk, loops, hosts, hasGateways);
+        }
+
+        public Plan withGateways() {
+            return new Plan(folder, nodes, basePort, heldDisk, loops, sagaHosts, true);
         }
     }
 
@@ -171,6 +176,7 @@ public final class LocalCluster implements AutoCloseable {
                         listen,
                         admin,
                         PostgresSettings.onLoopback(LocalPorts.sqlOf(listen.getPort())),
+                        plan.hasGateways() ? gateways(listen.getPort()) : GatewaySettings.NONE,
                         plan.folder().resolve(entry.name()),
                         plan.heldDisk(),
                         plan.loops(),
@@ -182,6 +188,14 @@ public final class LocalCluster implements AutoCloseable {
                 transport,
                 false,
                 certificates);
+    }
+
+    private static GatewaySettings gateways(int nativePort) {
+        SortedMap<GatewayKind, ListenerSettings> ports = new TreeMap<>();
+        for (GatewayKind kind : GatewayKind.values())
+            ports.put(kind, GatewaySettings.listener(Addresses.loopback(LocalPorts.gatewayOf(kind, nativePort)), true,
+                    PostgresSettings.defaultMaxConnections(), GatewaySettings.DEFAULT_WRITE_TIMEOUT));
+        return new GatewaySettings(ports, "127.0.0.1");
     }
 
     /// The nodes, ordered by name.
@@ -198,6 +212,14 @@ public final class LocalCluster implements AutoCloseable {
     public List<String> sqlAddresses() {
         return nodes.values().stream()
                 .map(node -> Addresses.print(node.runner().sqlAddress()))
+                .toList();
+    }
+
+    /// The addresses of this gateway on the running nodes, as `HOST:PORT`, ordered by name.
+    public List<String> gatewayAddresses(GatewayKind kind) {
+        return nodes.values().stream()
+                .flatMap(node -> Stream.ofNullable(node.runner().gatewayAddresses().get(kind)))
+                .map(Addresses::print)
                 .toList();
     }
 

@@ -41,6 +41,11 @@ public final class NodeTls {
     /// Starts TLS if the client does. Other bytes pass, so that the port can refuse them in its own
     /// protocol: it must ask [#session] before it serves anything.
     public void accept(String port, Channel channel) {
+        accept(port, channel, List.of());
+    }
+
+    /// The same, with these application protocols for ALPN.
+    public void accept(String port, Channel channel, List<String> protocols) {
         channel.pipeline()
                 .addFirst(
                         new ChannelInboundHandlerAdapter() {
@@ -49,11 +54,7 @@ public final class NodeTls {
                                 channel.pipeline().remove(this);
                                 if (message instanceof ByteBuf bytes
                                         && bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD)
-                                    start(
-                                            channel,
-                                            false,
-                                            refusalLog(port, channel.remoteAddress()));
-                                channel.pipeline().fireChannelRead(message);
+                                    start(channel, false, protocols, refusalLog(port, channel.remoteAddress())); channel.pipeline().fireChannelRead(message);
                             }
                         });
     }
@@ -66,21 +67,23 @@ public final class NodeTls {
 
     /// Starts TLS on an accepted connection whose protocol has just agreed on it.
     public void upgrade(String port, Channel channel) {
-        start(channel, false, refusalLog(port, channel.remoteAddress()));
+        start(channel, false, List.of(), refusalLog(port, channel.remoteAddress()));
     }
 
     void connect(Channel channel, SocketAddress node) {
-        start(channel, true, refusalLog("native", node));
+        start(channel, true, List.of(), refusalLog("native", node));
     }
 
     SSLSocket connect(Socket socket) throws IOException {
         return start(socket, refusalLog("native", socket.getRemoteSocketAddress()));
     }
 
-    private void start(Channel channel, boolean asClient, Consumer<Throwable> failures) {
+    private void start(Channel channel, boolean asClient, List<String> protocols, Consumer<Throwable> failures) {
         SSLEngine engine = context().jdk().createSSLEngine();
         engine.setUseClientMode(asClient);
-        engine.setSSLParameters(TlsContext.parameters());
+        var parameters = TlsContext.parameters();
+        parameters.setApplicationProtocols(protocols.toArray(String[]::new));
+        engine.setSSLParameters(parameters);
         var failureHandler =
                 new ChannelInboundHandlerAdapter() {
                     @Override

@@ -210,6 +210,12 @@ enum Metric {
             "capstan.sql.statements.failed",
             "capstan_sql_statements_failed_total",
             "SQL statements that have ended with an error"),
+    GATEWAY_REQUEST_DURATION(
+            Kind.HISTOGRAM,
+            "capstan.gateway.request.duration",
+            "capstan_gateway_request_duration_seconds",
+            "requests of DynamoDB, CQL and etcd clients, from their arrival to their answer",
+            "gateway", "operation", "outcome"),
     SAGAS_RUNNING(
             Kind.GAUGE,
             "capstan.saga.running",

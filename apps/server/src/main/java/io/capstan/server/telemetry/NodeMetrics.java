@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// that clients choose only the names of some tables become labels.
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
-    private static final List<String> PORTS = List.of("admin", "native", "sql");
+    private static final List<String> PORTS = List.of("admin", "native", "sql", "dynamodb", "cql", "etcd");
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -85,6 +85,10 @@ public final class NodeMetrics implements AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
+    }
+
+    public GatewayHost.RequestCounter gatewayRequests() {
+        return new GatewayMetrics(registry);
     }
 
     public RequestTotals requestTotals() {

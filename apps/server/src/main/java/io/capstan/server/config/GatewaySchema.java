@@ -1,0 +1,44 @@
+package io.capstan.server.config;
+
+import io.capstan.server.config.DefaultValue;
+
+/// Settings of the ports for the clients of DynamoDB, Cassandra and etcd.
+final class GatewaySchema {
+    private static final Setting<String> DYNAMODB = listenSetting(GatewayKind.DYNAMODB, "DynamoDB's");
+    private static final Setting<String> CQL = listenSetting(GatewayKind.CQL, "Cassandra's");
+    private static final Setting<String> ETCD = listenSetting(GatewayKind.ETCD, "etcd's");
+
+    static final Setting<Long> MAX_CONNECTIONS =
+            Setting.of(
+                    "gateway.max_connections",
+                    "",
+                    RangeType.count("connections", 1, 100_000),
+                    new DefaultValue.Derived<>(
+                            "like the default of sql.max_connections",
+                            _ -> Optional.of((long) PostgresSettings.defaultMaxConnections())),
+                    "The most connections to each of the ports for DynamoDB, CQL and etcd. One more is refused.");
+
+    static final Setting<Duration> WRITE_TIMEOUT =
+            Setting.of(
+                    "gateway.write_timeout",
+                    RangeType.time(Duration.ofSeconds(1), Duration.ofHours(1)),
+                    GatewaySettings.DEFAULT_WRITE_TIMEOUT,
+                    "A client of these ports that reads none of its answers, or leaves a large request incomplete, for this long is disconnected.");
+
+    static final List<Setting<?>> ALL = List.of(DYNAMODB, CQL, ETCD, MAX_CONNECTIONS, WRITE_TIMEOUT);
+
+    private GatewaySchema() {}
+
+    private static Setting<String> listenSetting(GatewayKind kind, String whose) {
+        return Setting.of(kind.word() + ".listen", "--" + kind.word(), new EndpointType(), new DefaultValue.None<>(),
+                "The address for " + whose + " clients. Without it the port is closed.");
+    }
+
+    static Setting<String> listen(GatewayKind kind) {
+        return switch (kind) {
+            case DYNAMODB -> DYNAMODB;
+            case CQL -> CQL;
+            case ETCD -> ETCD;
+        };
+    }
+}

@@ -1,0 +1,18 @@
+package io.capstan.server.gateway;
+
+import io.capstan.serving.Gateway;
+
+/// Makes the gateway of each kind.
+final class Gateways {
+    private Gateways() {}
+
+    static Optional<Gateway> of(GatewayNode node) {
+        return switch (node.kind()) {
+            case DYNAMODB -> Optional.empty();
+
+            case CQL -> Optional.empty();
+
+            case ETCD -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,83 @@
+package io.capstan.server.gateway;
+
+import io.capstan.serving.Gateway;
+import io.capstan.server.listener.Listener;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import io.capstan.core.format.Feature;
+import io.capstan.node.catalog.Catalog;
+
+/// The gateways of one node, each on a port of the listener. A port refuses its clients until the
+/// cluster's version has gateways; it needs no restart then.
+public final class NodeGateways implements AutoCloseable {
+    /// A new cluster raises its version soon after it has formed. Its nodes wait so long for that.
+    private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+
+    private final GatewaySettings settings;
+    private final Host host;
+    private final LocalNode local;
+    private final Optional<NodeSecurity> security;
+    private final Telemetry telemetry;
+    private final NodeLoop loop;
+    private final GatewayHost shared;
+    private final SortedMap<GatewayKind, GatewayPort> ports = new ConcurrentSkipListMap<>();
+    private final SortedMap<GatewayKind, Listener> listeners = new ConcurrentSkipListMap<>();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    public NodeGateways(GatewaySettings settings, Host host, LocalNode local, Optional<NodeSecurity> security, Telemetry telemetry) {
+        this.settings = settings;
+        this.host = host;
+        this.local = local;
+        this.security = security;
+        this.telemetry = telemetry;
+        loop = new NodeLoop(local.loop());
+        shared = new GatewayHost(host, SecureUsers.portAs(Caller.INTERNAL, security, local), loop);
+    }
+
+    /// Starts to listen. Throws a [io.capstan.server.port.PortFailure] if an address is taken.
+    public void open(EventLoops loops) {
+        settings.ports().forEach((kind, listen) -> {
+            var port = new GatewayPort(kind, loop, security, listen.writeTimeout(), shared::refusal);
+            Listener listener = Listener.open(listen, port, loops, telemetry, security);
+            ports.put(kind, port);
+            listeners.put(kind, listener);
+            telemetry.metrics().registerConnections(kind.word(), listener, Listener::connections);
+        });
+        SortedMap<GatewayKind, String> advertised = new TreeMap<>();
+        addresses().forEach((kind, at) -> advertised.put(kind,
+                at.getAddress().isAnyLocalAddress() ? settings.advertisedHost() + ":" + at.getPort() : Addresses.print(at)));
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        loop.execute(() -> {
+            shared.start(advertised, () -> {
+                ports.forEach(this::start);
+                started.complete(true);
+            });
+            Catalog catalog = host.knowledge().catalog();
+            if (catalog.version() > 0 && catalog.wantedVersion() < Feature.GATEWAYS.since()) started.complete(false);
+        });
+        if (!ports.isEmpty()) started.completeOnTimeout(false, START_PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+    }
+
+    private void start(GatewayKind kind, GatewayPort port) {
+        Users users = security.isPresent() ? new SecureUsers(kind, security.get(), local, host.id(), loop) : new InsecureUsers(loop);
+        GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
+        Gateways.of(node).ifPresent(port::start);
+    }
+
+    /// Where the gateways listen, once they do.
+    public SortedMap<GatewayKind, InetSocketAddress> addresses() {
+        SortedMap<GatewayKind, InetSocketAddress> addresses = new TreeMap<>();
+        listeners.forEach((kind, listener) -> addresses.put(kind, listener.address()));
+        return addresses;
+    }
+
+    /// Ends streams, gives requests a moment to finish, and closes the ports. Not for the loop.
+    @Override
+    public void close() {
+        if (isClosed.getAndSet(true)) return;
+        listeners.values().forEach(Listener::beginClosing);
+        ports.values().forEach(port -> loop.execute(port::stop));
+        listeners.values().forEach(Listener::close);
+        loop.close();
+    }
+}

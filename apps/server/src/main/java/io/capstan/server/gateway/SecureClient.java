@@ -1,0 +1,72 @@
+package io.capstan.server.gateway;
+
+import org.jspecify.annotations.Nullable;
+import io.capstan.serving.session.User;
+import io.capstan.server.security.Peer;
+
+/// A client of a secure node. Its connection counts as a session once it has proved to be a user;
+/// until then it gives way to newer connections.
+final class SecureClient implements RemoteClient {
+    private final GatewayPort port;
+    private final SocketConnection socket;
+    private final Logins logins;
+    private final Runnable admit;
+    private @Nullable Optional<User> certified;
+    private boolean isAdmitted;
+
+    SecureClient(GatewayPort port, SocketConnection socket, Logins logins, Runnable admit) {
+        this.port = port;
+        this.socket = socket;
+        this.logins = logins;
+        this.admit = admit;
+    }
+
+    @Override
+    public String address() {
+        return socket.peer().getAddress().getHostAddress();
+    }
+
+    @Override
+    public String localAddress() {
+        return Addresses.print(socket.localAddress());
+    }
+
+    @Override
+    @SuppressWarnings({"NullableOptional", "OptionalAssignedToNull"})
+    public Optional<User> certifiedUser() {
+        if (certified == null) certified = readCertificate();
+        return certified;
+    }
+
+    private Optional<User> readCertificate() {
+        try {
+            Peer peer = peer();
+            return peer.certifiedName().map(_ -> proved(logins.byCertificate(peer)));
+        } catch (ConnectionRefused _) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void logIn(String name, String password, Consumer<User> accepted, Consumer<String> refused) {
+        Peer peer = peer();
+        port.loop().offload(
+                () -> logins.byPassword(peer, name, password),
+                caller -> accepted.accept(proved(caller)),
+                failure -> refused.accept(String.valueOf(failure.getMessage())));
+    }
+
+    private User proved(Caller caller) {
+        proved();
+        return new User(caller.user());
+    }
+
+    void proved() {
+        if (!isAdmitted && socket.endReason() == null) admit.run();
+        isAdmitted = true;
+    }
+
+    private Peer peer() {
+        return Peer.of(port.portName(), socket.peer(), socket.tlsSession(), port.tlsRemedy());
+    }
+}

@@ -1,0 +1,21 @@
+package io.capstan.server.http;
+
+import io.capstan.serving.session.ClientConnection;
+
+/// What the requests of one HTTP connection share.
+///
+/// @param patience for so long a request may hold memory while it is incomplete, or its answer may
+///   wait for the client
+/// @param refusals counts and logs why the connection was closed
+public record HttpContext(
+        ClientConnection connection,
+        RemoteClient client,
+        Consumer<HttpExchange> handler,
+        Duration patience,
+        BiConsumer<RefusalReason, String> refusals) {
+
+    void refuse(RefusalReason why, String words) {
+        refusals.accept(why, words);
+        connection.close();
+    }
+}
