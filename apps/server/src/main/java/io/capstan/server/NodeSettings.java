@@ -2,6 +2,7 @@ package io.capstan.server;
 
 import io.capstan.node.host.HostOptions;
 import io.capstan.saga.http.AllowedHosts;
+import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;

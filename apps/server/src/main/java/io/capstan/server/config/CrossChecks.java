@@ -10,6 +10,7 @@ import static io.capstan.server.config.RaftSchema.ELECTION_TIMEOUT;
 import static io.capstan.server.config.RaftSchema.HEARTBEAT_INTERVAL;
 
 import io.capstan.server.Addresses;
+import io.capstan.serving.cluster.GatewayKind;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

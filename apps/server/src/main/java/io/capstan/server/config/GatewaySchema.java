@@ -1,6 +1,12 @@
 package io.capstan.server.config;
 
 import io.capstan.server.config.DefaultValue;
+import io.capstan.server.gateway.GatewaySettings;
+import io.capstan.server.postgres.PostgresSettings;
+import io.capstan.serving.cluster.GatewayKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /// Settings of the ports for the clients of DynamoDB, Cassandra and etcd.
 final class GatewaySchema {

@@ -8,8 +8,11 @@ import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeSettings;
+import io.capstan.server.gateway.GatewaySettings;
+import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.postgres.PostgresSettings;
+import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.storage.log.LogOptions;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -17,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Creates the settings that a node is started with from its configuration.
 public final class NodeSettingsFactory {

@@ -1,8 +1,27 @@
 package io.capstan.server.gateway;
 
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.Bytes;
+import io.capstan.server.Addresses;
+import io.capstan.server.http.HttpContext;
+import io.capstan.server.http.HttpSession;
+import io.capstan.server.listener.ClientProtocol;
+import io.capstan.server.listener.OpenConnections;
+import io.capstan.server.listener.SocketConnection;
+import io.capstan.server.port.network.RefusalReason;
+import io.capstan.server.security.NodeSecurity;
 import io.capstan.serving.Gateway;
+import io.capstan.serving.access.InsecureClient;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.GatewaySession;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The port of one gateway. It decides whether a client is served, and hands it to the gateway.
 final class GatewayPort implements ClientProtocol {

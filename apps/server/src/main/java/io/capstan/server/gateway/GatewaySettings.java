@@ -1,4 +1,11 @@
 package io.capstan.server.gateway;
+import java.net.InetSocketAddress;
+
+import io.capstan.server.listener.ListenerSettings;
+import io.capstan.serving.cluster.GatewayKind;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
 
 /// The ports of the gateways that a node serves.
 ///

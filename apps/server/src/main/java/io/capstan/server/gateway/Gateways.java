@@ -1,6 +1,8 @@
 package io.capstan.server.gateway;
 
 import io.capstan.serving.Gateway;
+import io.capstan.serving.GatewayNode;
+import java.util.Optional;
 
 /// Makes the gateway of each kind.
 final class Gateways {

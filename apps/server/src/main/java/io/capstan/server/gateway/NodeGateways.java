@@ -1,11 +1,31 @@
 package io.capstan.server.gateway;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.net.InetSocketAddress;
 
-import io.capstan.serving.Gateway;
-import io.capstan.server.listener.Listener;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import io.capstan.client.net.LocalNode;
 import io.capstan.core.format.Feature;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.host.Host;
+import io.capstan.server.Addresses;
+import io.capstan.server.listener.Listener;
+import io.capstan.server.port.network.EventLoops;
+import io.capstan.server.security.Caller;
+import io.capstan.server.security.NodeSecurity;
+import io.capstan.server.telemetry.Telemetry;
+import io.capstan.serving.Gateway;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.access.InsecureUsers;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.serving.node.GatewayHost;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 
 /// The gateways of one node, each on a port of the listener. A port refuses its clients until the
 /// cluster's version has gateways; it needs no restart then.

@@ -1,8 +1,12 @@
 package io.capstan.server.gateway;
 
+import io.capstan.serving.cluster.GatewayLoop;
 import io.netty.channel.EventLoop;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.*;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The host's event loop, as gateways see it.
 final class NodeLoop implements GatewayLoop, AutoCloseable {

@@ -1,8 +1,16 @@
 package io.capstan.server.gateway;
 
-import org.jspecify.annotations.Nullable;
-import io.capstan.serving.session.User;
+import io.capstan.server.Addresses;
+import io.capstan.server.listener.SocketConnection;
+import io.capstan.server.port.network.ConnectionRefused;
+import io.capstan.server.security.Caller;
+import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.session.User;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A client of a secure node. Its connection counts as a session once it has proved to be a user;
 /// until then it gives way to newer connections.

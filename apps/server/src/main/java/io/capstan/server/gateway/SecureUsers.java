@@ -1,8 +1,36 @@
 package io.capstan.server.gateway;
 
-import io.capstan.serving.session.User;
+import io.capstan.client.ClientRequest;
+import io.capstan.client.Requester;
+import io.capstan.client.net.LocalNode;
+import io.capstan.client.net.security.Passwords;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.Roles;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.server.security.AuditLog;
+import io.capstan.server.security.Caller;
+import io.capstan.server.security.NodeSecurity;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.serving.node.PortAccess;
+import io.capstan.serving.node.SessionPool;
+import io.capstan.serving.session.User;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The users of a secure node, for the gateway of one port.
 record SecureUsers(GatewayKind kind, NodeSecurity security, LocalNode node, NodeId self, GatewayLoop loop) implements Users {

@@ -1,10 +1,15 @@
 package io.capstan.server.http;
 
+import io.capstan.core.Bytes;
+import io.capstan.serving.http.Header;
 import io.capstan.serving.session.ClientConnection;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 
 /// An exchange in HTTP/1.1. A streamed response is sent in chunks; to a client of HTTP/1.0 it ends
 /// with the connection.

@@ -1,7 +1,10 @@
 package io.capstan.server.http;
 
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.Bytes;
+import io.capstan.server.port.network.RefusalReason;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.GatewaySession;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.TooLongFrameException;
@@ -12,6 +15,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
 
 /// A connection in HTTP/1.1. Its exchanges run one after another; further requests wait unread.
 final class Http1Session implements GatewaySession {

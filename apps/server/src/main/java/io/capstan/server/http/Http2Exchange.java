@@ -1,9 +1,14 @@
 package io.capstan.server.http;
 
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.Bytes;
+import io.capstan.serving.http.Header;
 import io.capstan.serving.session.ClientConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An exchange on a stream of HTTP/2, with its two windows. What the client's windows do not take
 /// yet waits here, and is charged to the connection.

@@ -1,5 +1,7 @@
 package io.capstan.server.http;
 
+import io.capstan.core.Bytes;
+import io.capstan.serving.http.Header;
 import io.capstan.serving.session.ClientConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -14,6 +16,8 @@ import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Writes the frames of one HTTP/2 connection (RFC 9113, section 6).
 final class Http2Output {

@@ -1,7 +1,11 @@
 package io.capstan.server.http;
 
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.Bytes;
+import io.capstan.server.port.network.RefusalReason;
+import io.capstan.serving.http.Header;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.GatewaySession;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -16,6 +20,13 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /// A connection in HTTP/2 (RFC 9113), after the client's preface: its streams, windows and limits.
 ///
@@ -23,7 +34,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 /// pings, cannot fill the memory.
 final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     /// One more is refused with `REFUSED_STREAM`, which tells the client that it may retry.
-    static final int MAX_STREAMS = 4_096;
+    static final int MAX_STREAMS = 32_768;
 
     static final int STREAM_WINDOW_BYTES = 1 << 20;
     private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
@@ -37,7 +48,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     private static final int MAX_HELD_BYTES = 32 << 20;
 
     /// The work of a stream goes on after its reset, so resets would get around [#MAX_STREAMS].
-    private static final int MAX_RESETS_PER_SECOND = MAX_STREAMS;
+    /// A client may reset all its streams at once, and then so many each second.
+    private static final int RESETS_PER_SECOND = 2_048;
 
     private static final long CHECK_MILLIS = 1_000;
 
@@ -96,8 +108,6 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
             if (!hasSettings) parse(Bytes.EMPTY);
             Bytes input = connection.read();
             if (!input.isEmpty()) parse(input);
-            // The end of the input may have come with these bytes.
-            if (!input.isEmpty() && connection.endReason() != null) connection.wake();
         } catch (ConnectionEnded _) {
             if (!isGoingAway) output.goAway(lastStream, Http2Error.NO_ERROR, "");
             isGoingAway = true;
@@ -132,7 +142,7 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
 
     private void countReset() throws Http2Exception {
         watch();
-        require(++resets <= MAX_RESETS_PER_SECOND, Http2Error.ENHANCE_YOUR_CALM);
+        require(++resets <= MAX_STREAMS, Http2Error.ENHANCE_YOUR_CALM);
     }
 
     private static void require(boolean holds, Http2Error error) throws Http2Exception {
@@ -290,7 +300,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     private void checkTime() {
         connection.setDeadline(ClientConnection.NO_DEADLINE);
         isWatching = false;
-        resets = 0;
+        resets = Math.max(0, resets - RESETS_PER_SECOND);
+        if (resets > 0) watch();
         if (!hasSettings) fail(Http2Error.PROTOCOL_ERROR, RefusalReason.SILENT, "the client sent no settings");
         long now = System.nanoTime();
         for (Http2Exchange stream : List.copyOf(streams.values())) {

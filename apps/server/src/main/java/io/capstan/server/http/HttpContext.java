@@ -1,6 +1,12 @@
 package io.capstan.server.http;
 
+import io.capstan.server.port.network.RefusalReason;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.ClientConnection;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// What the requests of one HTTP connection share.
 ///

@@ -1,7 +1,11 @@
 package io.capstan.server.http;
 
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.Bytes;
+import io.capstan.server.port.network.RefusalReason;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.GatewaySession;
+import org.jspecify.annotations.Nullable;
 
 /// One connection to a gateway that speaks HTTP. Its first bytes decide between HTTP/2 and HTTP/1.1,
 /// with and without TLS.

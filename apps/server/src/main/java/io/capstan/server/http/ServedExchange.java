@@ -1,9 +1,14 @@
 package io.capstan.server.http;
 
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.Bytes;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.http.Header;
+import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.ClientConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What exchanges of both versions of HTTP have in common: the request's head, the gateway's
 /// listeners, and the credit. A listener that throws ends only its own exchange.

@@ -3,6 +3,8 @@ package io.capstan.server.listener;
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.server.port.network.RefusalReason;
+import io.capstan.server.security.NodeTls;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded.Reason;
 import io.capstan.serving.session.GatewaySession;
@@ -10,14 +12,14 @@ import io.capstan.serving.session.LoginStep;
 import io.capstan.serving.session.PooledWork;
 import io.capstan.serving.session.Priority;
 import io.capstan.serving.session.User;
-import io.capstan.server.port.network.RefusalReason;
-import io.capstan.server.security.NodeTls;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
-import javax.net.ssl.SSLSession;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// A client's connection, as its session and the rest of the node see it.

@@ -12,6 +12,8 @@ import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.RestartableNode;
+import io.capstan.server.gateway.GatewaySettings;
+import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
@@ -20,6 +22,7 @@ import io.capstan.server.port.network.Transport;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
+import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -29,7 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// A whole cluster in one process on loopback, with real sockets and files, and one subfolder per
 /// node. Restarting on the same folder continues where the last run ended, however it ended.

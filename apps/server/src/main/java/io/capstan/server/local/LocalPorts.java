@@ -1,6 +1,7 @@
 package io.capstan.server.local;
 
 import io.capstan.server.port.PortFailure;
+import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

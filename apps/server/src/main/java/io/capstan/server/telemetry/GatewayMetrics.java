@@ -1,7 +1,13 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.serving.node.GatewayHost;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// The number and duration of the gateways' requests. Used only by the host's thread.

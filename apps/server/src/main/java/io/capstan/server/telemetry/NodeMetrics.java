@@ -8,6 +8,7 @@ import io.capstan.node.host.NodeStatus;
 import io.capstan.node.replica.MemoryUsage;
 import io.capstan.saga.engine.SagaCounts;
 import io.capstan.server.port.network.RefusalReason;
+import io.capstan.serving.node.GatewayHost;
 import io.capstan.sql.memory.NodeMemory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -6,6 +6,7 @@ import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
+import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.port.store.RocksStore;
@@ -45,8 +46,7 @@ final class SingleNode implements AutoCloseable {
                                 new BootstrapSource.JoinList(List.of(address)),
                                 Addresses.loopback(port),
                                 Addresses.loopback(0),
-                                sql,
-                                folder,
+                                sql, GatewaySettings.NONE, folder,
                                 false,
                                 1,
                                 LogFormat.AUTO,

@@ -5,6 +5,7 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.MessageDispatcher;
@@ -47,6 +48,11 @@ record StatusBuilder(
                 new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()),
                 lies.all(),
                 overload.status());
+    }
+
+    long term(ShardId shard) {
+        ReplicaSlot<?> slot = replicas.running(shard);
+        return slot == null ? 0 : slot.actor.actor.status().term();
     }
 
     private List<NodeStatus.ReplicaStatus> openReplicas() {

@@ -33,6 +33,9 @@ public interface ClusterView {
     /// Empty if this node knows of none.
     Optional<NodeId> leader(ShardId shard);
 
+    /// The term of this node's replica of the shard; 0 if it has none.
+    long term(ShardId shard);
+
     /// The listener runs soon after the catalog has changed, or a node has failed or come back.
     void onChange(Runnable listener);
 }

@@ -112,6 +112,11 @@ final class HostView implements ClusterView {
     }
 
     @Override
+    public long term(ShardId shard) {
+        return known.terms().applyAsLong(shard);
+    }
+
+    @Override
     public void onChange(Runnable listener) {
         listeners.add(listener);
         if (listeners.size() > 1) return;
