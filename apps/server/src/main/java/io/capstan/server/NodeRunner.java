@@ -253,7 +253,10 @@ public final class NodeRunner implements AutoCloseable {
                     register(
                             new NodeSagas(
                                     name(), local, settings.sagaHosts(), sqlSessions, security));
-            gateways = register(new NodeGateways(settings.gateways(), host, local, security, telemetry));
+            gateways =
+                    register(
+                            new NodeGateways(
+                                    settings.gateways(), host, local, security, telemetry));
             host.passSagaRequestsTo(this::answerSagaRequest);
             metrics.registerSagas(sagas::counts, sagas::openBreakers);
             joinVerifier.ifPresent(JoinVerifier::verify);

@@ -96,7 +96,8 @@ final class OpenRequests {
 
     private void add(PendingRequest pending) {
         unfinished.put(pending.ticket, pending);
-        pending.orderedIn = isShared ? List.of() : replaced.withPredecessors(pending.request.table());
+        pending.orderedIn =
+                isShared ? List.of() : replaced.withPredecessors(pending.request.table());
         if (order.start(pending)) window.enqueue(pending);
         schedule.scheduleDeadline(pending);
     }

@@ -122,7 +122,8 @@ public final class PortSession implements SessionCore {
             open.confirmStartTime(pending, done.stamp());
             return;
         }
-        if (!open.isShared && !Session.ignores(pending.request)) open.session.observe(done, port.time());
+        if (!open.isShared && !Session.ignores(pending.request))
+            open.session.observe(done, port.time());
         open.finish(pending, done, contact, now);
     }
 

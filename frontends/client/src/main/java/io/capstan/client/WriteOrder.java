@@ -110,7 +110,9 @@ final class WriteOrder {
     /// The rows that a command names, each once; none for anything else. An evaluated write is a
     /// block of a load, which writes each row once.
     private static List<RowKey> rows(PendingRequest pending) {
-        if (pending.orderedIn.isEmpty() || !(pending.operation() instanceof Command command) || command instanceof Command.EvaluatedWrite) return List.of();
+        if (pending.orderedIn.isEmpty()
+                || !(pending.operation() instanceof Command command)
+                || command instanceof Command.EvaluatedWrite) return List.of();
         List<Bytes> keys = command.keys();
         List<TableId> tables = pending.orderedIn;
         if (keys.size() == 1 && tables.size() == 1)

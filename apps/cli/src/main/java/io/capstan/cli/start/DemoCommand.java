@@ -148,7 +148,8 @@ public final class DemoCommand implements Callable<Integer> {
         OptionalInt base = port == null ? OptionalInt.empty() : OptionalInt.of(port);
         LocalCluster.Plan plan =
                 new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD)
-                        .withSagaHosts(hosts).withGateways();
+                        .withSagaHosts(hosts)
+                        .withGateways();
         Shutdown shutdown = new Shutdown();
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
@@ -244,7 +245,12 @@ public final class DemoCommand implements Callable<Integer> {
         terminal.out().println("sql: " + url);
         for (GatewayKind kind : GatewayKind.values()) {
             String prefix = kind == GatewayKind.CQL ? "" : scheme();
-            terminal.out().println(kind.word() + ": " + prefix + String.join("," + prefix, cluster.gatewayAddresses(kind)));
+            terminal.out()
+                    .println(
+                            kind.word()
+                                    + ": "
+                                    + prefix
+                                    + String.join("," + prefix, cluster.gatewayAddresses(kind)));
         }
         terminal.out().println();
         terminal.out().println("Try:");

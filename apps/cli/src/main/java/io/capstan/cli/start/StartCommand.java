@@ -213,7 +213,11 @@ public final class StartCommand implements Callable<Integer> {
                                 + " sql="
                                 + Addresses.print(node.sqlAddress())
                                 + node.gatewayAddresses().entrySet().stream()
-                                        .map(port -> " " + port.getKey().word() + "=" + Addresses.print(port.getValue()))
+                                        .map(port ->
+                                                " "
+                                                        + port.getKey().word()
+                                                        + "="
+                                                        + Addresses.print(port.getValue()))
                                         .collect(Collectors.joining()));
         terminal.out().flush();
     }

@@ -76,7 +76,8 @@ final class CrossChecks {
     private CrossChecks() {}
 
     private static CrossCheck gatewayCheck(Setting<String> listen) {
-        return new CrossCheck(List.of(listen, INSECURE), given -> checkConfiguredExposure(given, listen));
+        return new CrossCheck(
+                List.of(listen, INSECURE), given -> checkConfiguredExposure(given, listen));
     }
 
     /// All violations, except those that involve a setting in `unread`: its default would be blamed

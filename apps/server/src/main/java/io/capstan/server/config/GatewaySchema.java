@@ -1,6 +1,5 @@
 package io.capstan.server.config;
 
-import io.capstan.server.config.DefaultValue;
 import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.serving.cluster.GatewayKind;
@@ -10,7 +9,8 @@ import java.util.Optional;
 
 /// Settings of the ports for the clients of DynamoDB, Cassandra and etcd.
 final class GatewaySchema {
-    private static final Setting<String> DYNAMODB = listenSetting(GatewayKind.DYNAMODB, "DynamoDB's");
+    private static final Setting<String> DYNAMODB =
+            listenSetting(GatewayKind.DYNAMODB, "DynamoDB's");
     private static final Setting<String> CQL = listenSetting(GatewayKind.CQL, "Cassandra's");
     private static final Setting<String> ETCD = listenSetting(GatewayKind.ETCD, "etcd's");
 
@@ -31,12 +31,17 @@ final class GatewaySchema {
                     GatewaySettings.DEFAULT_WRITE_TIMEOUT,
                     "A client of these ports that reads none of its answers, or leaves a large request incomplete, for this long is disconnected.");
 
-    static final List<Setting<?>> ALL = List.of(DYNAMODB, CQL, ETCD, MAX_CONNECTIONS, WRITE_TIMEOUT);
+    static final List<Setting<?>> ALL =
+            List.of(DYNAMODB, CQL, ETCD, MAX_CONNECTIONS, WRITE_TIMEOUT);
 
     private GatewaySchema() {}
 
     private static Setting<String> listenSetting(GatewayKind kind, String whose) {
-        return Setting.of(kind.word() + ".listen", "--" + kind.word(), new EndpointType(), new DefaultValue.None<>(),
+        return Setting.of(
+                kind.word() + ".listen",
+                "--" + kind.word(),
+                new EndpointType(),
+                new DefaultValue.None<>(),
                 "The address for " + whose + " clients. Without it the port is closed.");
     }
 

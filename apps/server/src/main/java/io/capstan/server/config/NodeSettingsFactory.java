@@ -9,7 +9,6 @@ import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.gateway.GatewaySettings;
-import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.serving.cluster.GatewayKind;
@@ -56,7 +55,8 @@ public final class NodeSettingsFactory {
                 new BootstrapSource.JoinList(given.find(NodeSchema.JOIN).orElse(List.of())),
                 resolveListenAddress(given, NodeSchema.LISTEN),
                 resolveListenAddress(given, NodeSchema.ADMIN),
-                sql(given), gateways(given),
+                sql(given),
+                gateways(given),
                 given.of(NodeSchema.DATA),
                 heldDisk,
                 number(given, NodeSchema.LOOPS),
@@ -92,12 +92,16 @@ public final class NodeSettingsFactory {
     }
 
     private static GatewaySettings gateways(Configuration given) {
-        SortedMap<GatewayKind, ListenerSettings> ports = new TreeMap<>();
+        SortedMap<GatewayKind, InetSocketAddress> ports = new TreeMap<>();
         for (GatewayKind kind : GatewayKind.values())
             if (given.find(GatewaySchema.listen(kind)).isPresent())
-                ports.put(kind, GatewaySettings.listener(resolveListenAddress(given, GatewaySchema.listen(kind)), false,
-                        number(given, GatewaySchema.MAX_CONNECTIONS), given.of(GatewaySchema.WRITE_TIMEOUT)));
-        return new GatewaySettings(ports, EndpointType.host(given.of(NodeSchema.ADVERTISE)));
+                ports.put(kind, resolveListenAddress(given, GatewaySchema.listen(kind)));
+        return new GatewaySettings(
+                ports,
+                false,
+                EndpointType.host(given.of(NodeSchema.ADVERTISE)),
+                number(given, GatewaySchema.MAX_CONNECTIONS),
+                given.of(GatewaySchema.WRITE_TIMEOUT));
     }
 
     private static InetSocketAddress resolveListenAddress(

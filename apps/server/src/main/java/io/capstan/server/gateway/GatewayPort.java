@@ -34,7 +34,12 @@ final class GatewayPort implements ClientProtocol {
     private final Supplier<Optional<String>> notReady;
     private @Nullable Gateway gateway;
 
-    GatewayPort(GatewayKind kind, GatewayLoop loop, Optional<NodeSecurity> security, Duration patience, Supplier<Optional<String>> notReady) {
+    GatewayPort(
+            GatewayKind kind,
+            GatewayLoop loop,
+            Optional<NodeSecurity> security,
+            Duration patience,
+            Supplier<Optional<String>> notReady) {
         this.kind = kind;
         this.loop = loop;
         this.security = security;
@@ -81,7 +86,8 @@ final class GatewayPort implements ClientProtocol {
         socket.acceptTls(kind == GatewayKind.CQL ? List.of() : List.of("h2", "http/1.1"));
         Visit visit = new Visit(socket, connections);
         if (kind != GatewayKind.CQL)
-            return new HttpSession(new HttpContext(socket, visit.client, visit::handle, patience, visit::report));
+            return new HttpSession(
+                    new HttpContext(socket, visit.client, visit::handle, patience, visit::report));
         socket.setDeadline(FIRST_BYTES_TIMEOUT_MILLIS);
         return visit;
     }
@@ -99,9 +105,17 @@ final class GatewayPort implements ClientProtocol {
         Visit(SocketConnection socket, OpenConnections connections) {
             this.socket = socket;
             this.connections = connections;
-            client = security.isPresent()
-                    ? new SecureClient(GatewayPort.this, socket, security.get().logins(), this::admitUser)
-                    : new InsecureClient(loop, socket.peer().getAddress().getHostAddress(), Addresses.print(socket.localAddress()));
+            client =
+                    security.isPresent()
+                            ? new SecureClient(
+                                    GatewayPort.this,
+                                    socket,
+                                    security.get().logins(),
+                                    this::admitUser)
+                            : new InsecureClient(
+                                    loop,
+                                    socket.peer().getAddress().getHostAddress(),
+                                    Addresses.print(socket.localAddress()));
         }
 
         private void admitUser() {
@@ -109,7 +123,9 @@ final class GatewayPort implements ClientProtocol {
         }
 
         private String crowded() {
-            return "too many clients: this port accepts " + connections.maxSessions() + "; use another node, or raise gateway.max_connections";
+            return "too many clients: this port accepts "
+                    + connections.maxSessions()
+                    + "; use another node, or raise gateway.max_connections";
         }
 
         void report(RefusalReason why, String words) {
@@ -120,9 +136,15 @@ final class GatewayPort implements ClientProtocol {
             if (isAccepted) return null;
             Refusal refusal = null;
             if (security.isPresent() && socket.tlsSession().isEmpty())
-                refusal = new Refusal(RefusalReason.TLS, "this cluster refuses unencrypted connections; " + tlsRemedy());
+                refusal =
+                        new Refusal(
+                                RefusalReason.TLS,
+                                "this cluster refuses unencrypted connections; " + tlsRemedy());
             else if (gateway == null)
-                refusal = new Refusal(RefusalReason.STARTING, notReady.get().orElse("the gateway is starting; retry"));
+                refusal =
+                        new Refusal(
+                                RefusalReason.STARTING,
+                                notReady.get().orElse("the gateway is starting; retry"));
             else if (security.isEmpty() && !connections.admit(socket))
                 refusal = new Refusal(RefusalReason.CROWDED, crowded());
             isAccepted = refusal == null;
@@ -132,7 +154,8 @@ final class GatewayPort implements ClientProtocol {
 
         void handle(HttpExchange exchange) {
             Refusal refusal = refusal();
-            if (refusal != null) Refusals.answer(exchange, refusal.reason() != RefusalReason.TLS, refusal.words());
+            if (refusal != null)
+                Refusals.answer(exchange, refusal.reason() != RefusalReason.TLS, refusal.words());
             else if (gateway instanceof Gateway.OverHttp served) served.handle(exchange);
         }
 
@@ -145,13 +168,15 @@ final class GatewayPort implements ClientProtocol {
         private void begin() {
             if (!socket.hasInput()) {
                 if (socket.isOverdue()) report(RefusalReason.SILENT, "the client sent no request");
-                if (socket.isOverdue() || socket.isCancelled() || socket.endReason() != null) socket.close();
+                if (socket.isOverdue() || socket.isCancelled() || socket.endReason() != null)
+                    socket.close();
                 return;
             }
             socket.setDeadline(ClientConnection.NO_DEADLINE);
             Refusal refusal = refusal();
             if (refusal != null) Refusals.answerCql(socket, refusal.words());
-            else if (gateway instanceof Gateway.OverTcp served) session = served.open(socket, client);
+            else if (gateway instanceof Gateway.OverTcp served)
+                session = served.open(socket, client);
         }
     }
 }

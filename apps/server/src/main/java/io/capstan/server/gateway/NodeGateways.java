@@ -1,4 +1,5 @@
 package io.capstan.server.gateway;
+
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.net.InetSocketAddress;
@@ -13,7 +14,6 @@ import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.Telemetry;
-import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.InsecureUsers;
 import io.capstan.serving.access.Users;
@@ -44,7 +44,12 @@ public final class NodeGateways implements AutoCloseable {
     private final SortedMap<GatewayKind, Listener> listeners = new ConcurrentSkipListMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    public NodeGateways(GatewaySettings settings, Host host, LocalNode local, Optional<NodeSecurity> security, Telemetry telemetry) {
+    public NodeGateways(
+            GatewaySettings settings,
+            Host host,
+            LocalNode local,
+            Optional<NodeSecurity> security,
+            Telemetry telemetry) {
         this.settings = settings;
         this.host = host;
         this.local = local;
@@ -56,30 +61,49 @@ public final class NodeGateways implements AutoCloseable {
 
     /// Starts to listen. Throws a [io.capstan.server.port.PortFailure] if an address is taken.
     public void open(EventLoops loops) {
-        settings.ports().forEach((kind, listen) -> {
-            var port = new GatewayPort(kind, loop, security, listen.writeTimeout(), shared::refusal);
-            Listener listener = Listener.open(listen, port, loops, telemetry, security);
-            ports.put(kind, port);
-            listeners.put(kind, listener);
-            telemetry.metrics().registerConnections(kind.word(), listener, Listener::connections);
-        });
+        settings.addresses()
+                .forEach((kind, at) -> {
+                    var port =
+                            new GatewayPort(
+                                    kind, loop, security, settings.writeTimeout(), shared::refusal);
+                    Listener listener =
+                            Listener.open(settings.listener(at), port, loops, telemetry, security);
+                    ports.put(kind, port);
+                    listeners.put(kind, listener);
+                    telemetry
+                            .metrics()
+                            .registerConnections(kind.word(), listener, Listener::connections);
+                });
         SortedMap<GatewayKind, String> advertised = new TreeMap<>();
-        addresses().forEach((kind, at) -> advertised.put(kind,
-                at.getAddress().isAnyLocalAddress() ? settings.advertisedHost() + ":" + at.getPort() : Addresses.print(at)));
+        addresses()
+                .forEach((kind, at) ->
+                        advertised.put(
+                                kind,
+                                at.getAddress().isAnyLocalAddress()
+                                        ? settings.advertisedHost() + ":" + at.getPort()
+                                        : Addresses.print(at)));
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         loop.execute(() -> {
-            shared.start(advertised, () -> {
-                ports.forEach(this::start);
-                started.complete(true);
-            });
+            shared.start(
+                    advertised,
+                    () -> {
+                        ports.forEach(this::start);
+                        started.complete(true);
+                    });
             Catalog catalog = host.knowledge().catalog();
-            if (catalog.version() > 0 && catalog.wantedVersion() < Feature.GATEWAYS.since()) started.complete(false);
+            if (catalog.version() > 0 && catalog.wantedVersion() < Feature.GATEWAYS.since())
+                started.complete(false);
         });
-        if (!ports.isEmpty()) started.completeOnTimeout(false, START_PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+        if (!ports.isEmpty())
+            started.completeOnTimeout(false, START_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
     }
 
     private void start(GatewayKind kind, GatewayPort port) {
-        Users users = security.isPresent() ? new SecureUsers(kind, security.get(), local, host.id(), loop) : new InsecureUsers(loop);
+        Users users =
+                security.isPresent()
+                        ? new SecureUsers(kind, security.get(), local, host.id(), loop)
+                        : new InsecureUsers(loop);
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
         Gateways.of(node).ifPresent(port::start);
     }

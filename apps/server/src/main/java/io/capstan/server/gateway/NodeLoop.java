@@ -18,7 +18,12 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
     private final EventLoop loop;
     private final SecureRandom random = new SecureRandom();
     private final ThreadPoolExecutor workers =
-            new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_WORK),
+            new ThreadPoolExecutor(
+                    THREADS,
+                    THREADS,
+                    10,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(MAX_WAITING_WORK),
                     Thread.ofPlatform().name("capstan-gateway-", 1).daemon().factory());
     private volatile boolean isClosed;
 
@@ -71,11 +76,13 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
         try {
             workers.execute(() -> execute(outcome(work, then, failed)));
         } catch (RejectedExecutionException _) {
-            execute(() -> failed.accept(new RejectedExecutionException("the node is busy; retry later")));
+            execute(() ->
+                    failed.accept(new RejectedExecutionException("the node is busy; retry later")));
         }
     }
 
-    private static <T> Runnable outcome(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed) {
+    private static <T> Runnable outcome(
+            Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed) {
         try {
             T result = work.get();
             return () -> then.accept(result);
@@ -86,7 +93,8 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
 
     @Override
     public void reportDefect(Throwable defect) {
-        System.getLogger("capstan.gateway").log(System.Logger.Level.ERROR, "internal error in a gateway", defect);
+        System.getLogger("capstan.gateway")
+                .log(System.Logger.Level.ERROR, "internal error in a gateway", defect);
     }
 
     /// No task runs afterwards.

@@ -1,4 +1,5 @@
 package io.capstan.server.gateway;
+
 import io.capstan.serving.json.library.JsonText;
 import io.capstan.serving.json.Json;
 
@@ -27,10 +28,16 @@ final class Refusals {
             new GrpcCall(exchange, 0).close(status, why);
             return;
         }
-        Json body = new Json.Obj()
-                .put("__type", mayRetry ? "ServiceUnavailable" : "AccessDeniedException")
-                .put("error", why).put("code", status.code()).put("message", why);
-        exchange.respond(mayRetry ? 503 : 400, List.of(new Header("content-type", "application/json")), JsonText.print(body));
+        Json body =
+                new Json.Obj()
+                        .put("__type", mayRetry ? "ServiceUnavailable" : "AccessDeniedException")
+                        .put("error", why)
+                        .put("code", status.code())
+                        .put("message", why);
+        exchange.respond(
+                mayRetry ? 503 : 400,
+                List.of(new Header("content-type", "application/json")),
+                JsonText.print(body));
     }
 
     /// Answers the first frame of a CQL client, and closes.
@@ -40,7 +47,11 @@ final class Refusals {
         int bodyBytes = Integer.BYTES + Short.BYTES + text.length;
         short stream = first.length() < Integer.BYTES ? 0 : (short) first.intAt(0);
         ByteBuffer frame = ByteBuffer.allocate(CQL_HEADER_BYTES + bodyBytes);
-        frame.put((byte) CQL_RESPONSE_OF_VERSION_4).put((byte) 0).putShort(stream).put((byte) 0).putInt(bodyBytes);
+        frame.put((byte) CQL_RESPONSE_OF_VERSION_4)
+                .put((byte) 0)
+                .putShort(stream)
+                .put((byte) 0)
+                .putInt(bodyBytes);
         frame.putInt(CQL_SERVER_ERROR).putShort((short) text.length).put(text);
         connection.write(Bytes.wrap(frame.array()));
         connection.close();

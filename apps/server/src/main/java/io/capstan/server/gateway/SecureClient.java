@@ -10,7 +10,6 @@ import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.session.User;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A client of a secure node. Its connection counts as a session once it has proved to be a user;
 /// until then it gives way to newer connections.
@@ -19,7 +18,8 @@ final class SecureClient implements RemoteClient {
     private final SocketConnection socket;
     private final Logins logins;
     private final Runnable admit;
-    private @Nullable Optional<User> certified;
+    private Optional<User> certified = Optional.empty();
+    private boolean hasReadCertificate;
     private boolean isAdmitted;
 
     SecureClient(GatewayPort port, SocketConnection socket, Logins logins, Runnable admit) {
@@ -40,9 +40,9 @@ final class SecureClient implements RemoteClient {
     }
 
     @Override
-    @SuppressWarnings({"NullableOptional", "OptionalAssignedToNull"})
     public Optional<User> certifiedUser() {
-        if (certified == null) certified = readCertificate();
+        if (!hasReadCertificate) certified = readCertificate();
+        hasReadCertificate = true;
         return certified;
     }
 
@@ -56,12 +56,14 @@ final class SecureClient implements RemoteClient {
     }
 
     @Override
-    public void logIn(String name, String password, Consumer<User> accepted, Consumer<String> refused) {
+    public void logIn(
+            String name, String password, Consumer<User> accepted, Consumer<String> refused) {
         Peer peer = peer();
-        port.loop().offload(
-                () -> logins.byPassword(peer, name, password),
-                caller -> accepted.accept(proved(caller)),
-                failure -> refused.accept(String.valueOf(failure.getMessage())));
+        port.loop()
+                .offload(
+                        () -> logins.byPassword(peer, name, password),
+                        caller -> accepted.accept(proved(caller)),
+                        failure -> refused.accept(String.valueOf(failure.getMessage())));
     }
 
     private User proved(Caller caller) {

@@ -33,12 +33,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The users of a secure node, for the gateway of one port.
-record SecureUsers(GatewayKind kind, NodeSecurity security, LocalNode node, NodeId self, GatewayLoop loop) implements Users {
+record SecureUsers(
+        GatewayKind kind, NodeSecurity security, LocalNode node, NodeId self, GatewayLoop loop)
+        implements Users {
     private static final Permissions NONE = new Permissions(List.of());
 
     static PortAccess portAs(Caller caller, Optional<NodeSecurity> security, LocalNode node) {
-        LocalNode acting = security.map(secure -> secure.access().actingAs(caller, node)).orElse(node);
-        return new PortAccess(acting.requestPort().orElseThrow(), client -> acting.connect(client, _ -> {}), acting::disconnect);
+        LocalNode acting =
+                security.map(secure -> secure.access().actingAs(caller, node)).orElse(node);
+        return new PortAccess(
+                acting.requestPort().orElseThrow(),
+                client -> acting.connect(client, _ -> {}),
+                acting::disconnect);
     }
 
     @Override
@@ -48,7 +54,8 @@ record SecureUsers(GatewayKind kind, NodeSecurity security, LocalNode node, Node
 
     @Override
     public Optional<String> denial(User user, RemoteClient client, Grant needed) {
-        if (!permissions(user).include(needed)) return security.access().denial(caller(user.name(), client), needed);
+        if (!permissions(user).include(needed))
+            return security.access().denial(caller(user.name(), client), needed);
         if (client instanceof SecureClient secure) secure.proved();
         return Optional.empty();
     }
@@ -64,19 +71,36 @@ record SecureUsers(GatewayKind kind, NodeSecurity security, LocalNode node, Node
     }
 
     @Override
-    public void changeRoles(User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then) {
-        var sessions = new SessionPool(loop, portAs(caller(user.name(), client), Optional.of(security), node), self);
-        var request = new ClientRequest(TableId.SYSTEM, ShardId.NONE, List.of(Consistency.LINEARIZABLE), new AdminOperation.ChangeRoles(changes), TraceContext.NONE, Cluster.DEADLINE);
-        sessions.submit(request, Requester.FOREGROUND, outcome -> {
-            sessions.close();
-            then.accept(outcome);
-        });
+    public void changeRoles(
+            User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then) {
+        var sessions =
+                new SessionPool(
+                        loop,
+                        portAs(caller(user.name(), client), Optional.of(security), node),
+                        self);
+        var request =
+                new ClientRequest(
+                        TableId.SYSTEM,
+                        ShardId.NONE,
+                        List.of(Consistency.LINEARIZABLE),
+                        new AdminOperation.ChangeRoles(changes),
+                        TraceContext.NONE,
+                        Cluster.DEADLINE);
+        sessions.submit(
+                request,
+                Requester.FOREGROUND,
+                outcome -> {
+                    sessions.close();
+                    then.accept(outcome);
+                });
     }
 
     /// A password that cannot be used gets an invalid verifier, which the change then refuses.
     @Override
     public void verifierOf(String password, Consumer<PasswordVerifier> then) {
-        loop.offload(() -> Passwords.verifier(password), then,
+        loop.offload(
+                () -> Passwords.verifier(password),
+                then,
                 _ -> then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)));
     }
 

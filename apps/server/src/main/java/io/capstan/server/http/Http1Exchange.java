@@ -37,18 +37,32 @@ final class Http1Exchange extends ServedExchange {
 
     private static List<Header> headersOf(HttpRequest request) {
         List<Header> headers = new ArrayList<>();
-        request.headers().iteratorCharSequence().forEachRemaining(
-                field -> headers.add(new Header(field.getKey().toString().toLowerCase(Locale.ROOT), field.getValue().toString())));
+        request.headers()
+                .iteratorCharSequence()
+                .forEachRemaining(field ->
+                        headers.add(
+                                new Header(
+                                        field.getKey().toString().toLowerCase(Locale.ROOT),
+                                        field.getValue().toString())));
         return headers;
     }
 
     /// A response after which the connection closes.
     static Bytes lastResponse(int status, String message) {
-        return Bytes.utf8(statusLine(status) + "connection: close\r\ncontent-length: " + (message.length() + 1) + "\r\n\r\n" + message + "\n");
+        return Bytes.utf8(
+                statusLine(status)
+                        + "connection: close\r\ncontent-length: "
+                        + (message.length() + 1)
+                        + "\r\n\r\n"
+                        + message
+                        + "\n");
     }
 
     private static StringBuilder statusLine(int status) {
-        return new StringBuilder(256).append("HTTP/1.1 ").append(HttpResponseStatus.valueOf(status)).append("\r\n");
+        return new StringBuilder(256)
+                .append("HTTP/1.1 ")
+                .append(HttpResponseStatus.valueOf(status))
+                .append("\r\n");
     }
 
     boolean keepsAlive() {
@@ -78,7 +92,9 @@ final class Http1Exchange extends ServedExchange {
     @Override
     public void respond(int status, List<Header> headers, Bytes body) {
         if (isOver) return;
-        writeHead(statusLine(status).append("content-length: ").append(body.length()).append("\r\n"), headers);
+        writeHead(
+                statusLine(status).append("content-length: ").append(body.length()).append("\r\n"),
+                headers);
         if (wantsBody) connection.write(body);
         ended();
     }
@@ -87,7 +103,9 @@ final class Http1Exchange extends ServedExchange {
     public void start(int status, List<Header> headers) {
         if (isOver) return;
         keepsAlive &= knowsChunks;
-        writeHead(statusLine(status).append(knowsChunks ? "transfer-encoding: chunked\r\n" : ""), headers);
+        writeHead(
+                statusLine(status).append(knowsChunks ? "transfer-encoding: chunked\r\n" : ""),
+                headers);
     }
 
     private void writeHead(StringBuilder head, List<Header> headers) {
@@ -101,7 +119,10 @@ final class Http1Exchange extends ServedExchange {
     /// A value that came from a client must not begin a line of its own.
     private void writeFields(StringBuilder text, List<Header> fields) {
         for (Header field : fields)
-            text.append(field.name()).append(": ").append(field.value().replace('\r', ' ').replace('\n', ' ')).append("\r\n");
+            text.append(field.name())
+                    .append(": ")
+                    .append(field.value().replace('\r', ' ').replace('\n', ' '))
+                    .append("\r\n");
         connection.write(Bytes.utf8(text.append("\r\n").toString()));
     }
 

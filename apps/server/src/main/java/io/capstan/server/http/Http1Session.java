@@ -25,10 +25,12 @@ final class Http1Session implements GatewaySession {
     private final HttpContext context;
     private final ClientConnection connection;
     private final EmbeddedChannel decoder =
-            new EmbeddedChannel(new HttpRequestDecoder(new HttpDecoderConfig()
-                    .setMaxInitialLineLength(MAX_LINE_BYTES)
-                    .setMaxHeaderSize(HttpSession.MAX_HEADER_BYTES)
-                    .setMaxChunkSize(64 << 10)));
+            new EmbeddedChannel(
+                    new HttpRequestDecoder(
+                            new HttpDecoderConfig()
+                                    .setMaxInitialLineLength(MAX_LINE_BYTES)
+                                    .setMaxHeaderSize(HttpSession.MAX_HEADER_BYTES)
+                                    .setMaxChunkSize(64 << 10)));
     private @Nullable Http1Exchange current;
     private boolean awaitsHead = true;
     private boolean isClosed;
@@ -64,7 +66,9 @@ final class Http1Session implements GatewaySession {
             if (!exchange.keepsAlive() || connection.endReason() != null) close();
             return true;
         }
-        if (exchange == null ? !connection.isWritable() : exchange.isRequestComplete || (exchange.isPaused && !exchange.isOver))
+        if (exchange == null
+                ? !connection.isWritable()
+                : exchange.isRequestComplete || (exchange.isPaused && !exchange.isOver))
             return false;
         HttpObject next = decoder.readInbound();
         if (next == null) return readMore();
@@ -90,7 +94,8 @@ final class Http1Session implements GatewaySession {
     private void accept(HttpObject part) {
         if (part.decoderResult().isFailure()) {
             boolean isTooLong = part.decoderResult().cause() instanceof TooLongFrameException;
-            if (isTooLong) refuse(431, RefusalReason.OVERSIZE, "the head of the request is too large");
+            if (isTooLong)
+                refuse(431, RefusalReason.OVERSIZE, "the head of the request is too large");
             else refuse(400, RefusalReason.MALFORMED, "the request is not valid HTTP/1.1");
         } else if (part instanceof HttpRequest request) {
             awaitsHead = false;
@@ -115,7 +120,8 @@ final class Http1Session implements GatewaySession {
     }
 
     private void refuse(int status, RefusalReason why, String words) {
-        if (current == null || !current.hasStarted()) connection.write(Http1Exchange.lastResponse(status, words));
+        if (current == null || !current.hasStarted())
+            connection.write(Http1Exchange.lastResponse(status, words));
         context.refusals().accept(why, words);
         close();
     }

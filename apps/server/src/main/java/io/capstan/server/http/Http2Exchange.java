@@ -2,7 +2,6 @@ package io.capstan.server.http;
 
 import io.capstan.core.Bytes;
 import io.capstan.serving.http.Header;
-import io.capstan.serving.session.ClientConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
 import java.util.ArrayDeque;
@@ -30,7 +29,14 @@ final class Http2Exchange extends ServedExchange {
     private int unacknowledgedBytes;
     private boolean isClosed;
 
-    Http2Exchange(HttpContext context, Http2Session session, int id, int charge, String method, String target, List<Header> headers) {
+    Http2Exchange(
+            HttpContext context,
+            Http2Session session,
+            int id,
+            int charge,
+            String method,
+            String target,
+            List<Header> headers) {
         super(context, method, target, headers);
         this.context = context;
         this.session = session;
@@ -41,13 +47,17 @@ final class Http2Exchange extends ServedExchange {
     void receivedData(ByteBuf part, int paddingBytes, boolean isLast) {
         unacknowledgedBytes += part.readableBytes() + paddingBytes;
         if (isRequestComplete) reset(Http2Error.STREAM_CLOSED);
-        else if (unacknowledgedBytes > Http2Session.STREAM_WINDOW_BYTES) reset(Http2Error.FLOW_CONTROL_ERROR);
+        else if (unacknowledgedBytes > Http2Session.STREAM_WINDOW_BYTES)
+            reset(Http2Error.FLOW_CONTROL_ERROR);
         else received(part, isLast);
         acknowledge();
     }
 
     private void acknowledge() {
-        if (isPaused || isClosed || isRequestComplete || unacknowledgedBytes < Http2Session.STREAM_WINDOW_BYTES / 2) return;
+        if (isPaused
+                || isClosed
+                || isRequestComplete
+                || unacknowledgedBytes < Http2Session.STREAM_WINDOW_BYTES / 2) return;
         session.output().windowUpdate(id, unacknowledgedBytes);
         unacknowledgedBytes = 0;
     }
@@ -63,7 +73,8 @@ final class Http2Exchange extends ServedExchange {
 
     @Override
     boolean isOverdue(long nowNanos) {
-        return super.isOverdue(nowNanos) || (!waiting.isEmpty() && nowNanos - progressNanos > context.patience().toNanos());
+        return super.isOverdue(nowNanos)
+                || (!waiting.isEmpty() && nowNanos - progressNanos > context.patience().toNanos());
     }
 
     @Override
@@ -117,7 +128,11 @@ final class Http2Exchange extends ServedExchange {
     private Bytes send(Bytes part) {
         int sent = 0;
         while (sent < part.length() && sendWindow > 0 && session.sendWindow > 0) {
-            int length = (int) Math.min(Math.min(part.length() - sent, Http2Output.MAX_FRAME_BYTES), Math.min(sendWindow, session.sendWindow));
+            int length =
+                    (int)
+                            Math.min(
+                                    Math.min(part.length() - sent, Http2Output.MAX_FRAME_BYTES),
+                                    Math.min(sendWindow, session.sendWindow));
             session.output().data(id, part.slice(sent, sent + length), false);
             sent += length;
             sendWindow -= length;

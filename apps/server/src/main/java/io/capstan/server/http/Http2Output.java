@@ -40,7 +40,8 @@ final class Http2Output {
     }
 
     void settings(Http2Settings settings) {
-        ByteBuffer payload = ByteBuffer.allocate(settings.size() * Http2CodecUtil.SETTING_ENTRY_LENGTH);
+        ByteBuffer payload =
+                ByteBuffer.allocate(settings.size() * Http2CodecUtil.SETTING_ENTRY_LENGTH);
         settings.forEach((key, value) -> payload.putChar(key).putInt(value.intValue()));
         frame(Http2FrameTypes.SETTINGS, 0, 0, Bytes.wrap(payload.array()));
     }
@@ -62,7 +63,11 @@ final class Http2Output {
     }
 
     void goAway(int lastStream, Http2Error error, String why) {
-        frame(Http2FrameTypes.GO_AWAY, 0, 0, ofInt(lastStream).concat(ofInt(error.code())).concat(Bytes.utf8(why)));
+        frame(
+                Http2FrameTypes.GO_AWAY,
+                0,
+                0,
+                ofInt(lastStream).concat(ofInt(error.code())).concat(Bytes.utf8(why)));
     }
 
     void data(int stream, Bytes part, boolean isLast) {
@@ -73,8 +78,14 @@ final class Http2Output {
         Bytes rest = encode(stream, status, fields);
         for (boolean isFirst = true; isFirst || !rest.isEmpty(); isFirst = false) {
             int length = Math.min(rest.length(), MAX_FRAME_BYTES);
-            int flags = (isFirst && isLast ? Http2Flags.END_STREAM : 0) | (length == rest.length() ? Http2Flags.END_HEADERS : 0);
-            frame(isFirst ? Http2FrameTypes.HEADERS : Http2FrameTypes.CONTINUATION, flags, stream, rest.slice(0, length));
+            int flags =
+                    (isFirst && isLast ? Http2Flags.END_STREAM : 0)
+                            | (length == rest.length() ? Http2Flags.END_HEADERS : 0);
+            frame(
+                    isFirst ? Http2FrameTypes.HEADERS : Http2FrameTypes.CONTINUATION,
+                    flags,
+                    stream,
+                    rest.slice(0, length));
             rest = rest.slice(length, rest.length());
         }
     }
@@ -93,7 +104,10 @@ final class Http2Output {
 
     private void frame(byte type, int flags, int stream, Bytes payload) {
         byte[] frame = new byte[Http2CodecUtil.FRAME_HEADER_LENGTH + payload.length()];
-        ByteBuffer.wrap(frame).putInt(payload.length() << 8 | type).put((byte) flags).putInt(stream);
+        ByteBuffer.wrap(frame)
+                .putInt(payload.length() << 8 | type)
+                .put((byte) flags)
+                .putInt(stream);
         payload.copyTo(frame, Http2CodecUtil.FRAME_HEADER_LENGTH);
         connection.write(Bytes.wrap(frame));
     }

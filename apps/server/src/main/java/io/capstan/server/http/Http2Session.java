@@ -47,8 +47,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     /// With more bytes of answers waiting for the client's windows, a further answer is reset.
     private static final int MAX_HELD_BYTES = 32 << 20;
 
-    /// The work of a stream goes on after its reset, so resets would get around [#MAX_STREAMS].
-    /// A client may reset all its streams at once, and then so many each second.
+    /// The work of a stream goes on after its reset, so resets would get around [#MAX_STREAMS]. A
+    /// client may reset all its streams at once, and then so many each second.
     private static final int RESETS_PER_SECOND = 2_048;
 
     private static final long CHECK_MILLIS = 1_000;
@@ -59,7 +59,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     private final ClientConnection connection;
     private final Http2Output output;
     private final DefaultHttp2FrameReader reader =
-            new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, true, HttpSession.MAX_HEADER_BYTES));
+            new DefaultHttp2FrameReader(
+                    new DefaultHttp2HeadersDecoder(true, true, HttpSession.MAX_HEADER_BYTES));
 
     /// The reader takes its allocator from it.
     private final ChannelHandlerContext readerContext =
@@ -86,7 +87,11 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
         connection = context.connection();
         unparsed = first;
         output = new Http2Output(connection);
-        output.settings(new Http2Settings().maxConcurrentStreams(MAX_STREAMS).initialWindowSize(STREAM_WINDOW_BYTES).maxHeaderListSize(HttpSession.MAX_HEADER_BYTES));
+        output.settings(
+                new Http2Settings()
+                        .maxConcurrentStreams(MAX_STREAMS)
+                        .initialWindowSize(STREAM_WINDOW_BYTES)
+                        .maxHeaderListSize(HttpSession.MAX_HEADER_BYTES));
         output.windowUpdate(0, CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
 
@@ -112,7 +117,10 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
             if (!isGoingAway) output.goAway(lastStream, Http2Error.NO_ERROR, "");
             isGoingAway = true;
         } catch (Http2Exception e) {
-            fail(e.error(), RefusalReason.MALFORMED, "the client has broken a rule of HTTP/2: " + e.error());
+            fail(
+                    e.error(),
+                    RefusalReason.MALFORMED,
+                    "the client has broken a rule of HTTP/2: " + e.error());
         }
     }
 
@@ -156,7 +164,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     }
 
     @Override
-    public void onSettingsRead(ChannelHandlerContext unused, Http2Settings settings) throws Http2Exception {
+    public void onSettingsRead(ChannelHandlerContext unused, Http2Settings settings)
+            throws Http2Exception {
         if (!hasSettings) connection.setDeadline(ClientConnection.NO_DEADLINE);
         hasSettings = true;
         if (settings.headerTableSize() != null) output.limitHeaderTable(settings.headerTableSize());
@@ -169,12 +178,23 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     }
 
     @Override
-    public void onHeadersRead(ChannelHandlerContext unused, int id, Http2Headers headers, int dependency, short weight, boolean isExclusive, int padding, boolean isLast) throws Http2Exception {
+    public void onHeadersRead(
+            ChannelHandlerContext unused,
+            int id,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean isExclusive,
+            int padding,
+            boolean isLast)
+            throws Http2Exception {
         onHeadersRead(unused, id, headers, padding, isLast);
     }
 
     @Override
-    public void onHeadersRead(ChannelHandlerContext unused, int id, Http2Headers headers, int padding, boolean isLast) throws Http2Exception {
+    public void onHeadersRead(
+            ChannelHandlerContext unused, int id, Http2Headers headers, int padding, boolean isLast)
+            throws Http2Exception {
         require(hasSettings && id % 2 == 1, Http2Error.PROTOCOL_ERROR);
         if (id > lastStream) {
             lastStream = id;
@@ -195,7 +215,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
         for (Map.Entry<CharSequence, CharSequence> field : head) {
             String name = field.getKey().toString();
             if (name.startsWith(":") && !name.equals(":authority")) continue;
-            headers.add(new Header(name.startsWith(":") ? "host" : name, field.getValue().toString()));
+            headers.add(
+                    new Header(name.startsWith(":") ? "host" : name, field.getValue().toString()));
             bytes += name.length() + field.getValue().length();
         }
         int charge = streams.size() < FREE_STREAMS ? 0 : bytes;
@@ -203,7 +224,15 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
             resetStream(id, Http2Error.REFUSED_STREAM);
             return;
         }
-        var stream = new Http2Exchange(context, this, id, charge, head.method().toString(), head.path().toString(), headers);
+        var stream =
+                new Http2Exchange(
+                        context,
+                        this,
+                        id,
+                        charge,
+                        head.method().toString(),
+                        head.path().toString(),
+                        headers);
         stream.sendWindow = initialSendWindow;
         stream.isRequestComplete = isLast;
         streams.put(id, stream);
@@ -212,7 +241,9 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     }
 
     @Override
-    public int onDataRead(ChannelHandlerContext unused, int id, ByteBuf data, int padding, boolean isLast) throws Http2Exception {
+    public int onDataRead(
+            ChannelHandlerContext unused, int id, ByteBuf data, int padding, boolean isLast)
+            throws Http2Exception {
         Http2Exchange stream = stream(id);
         unacknowledgedBytes += data.readableBytes() + padding;
         if (unacknowledgedBytes >= CONNECTION_WINDOW_BYTES / 2) {
@@ -224,7 +255,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     }
 
     @Override
-    public void onRstStreamRead(ChannelHandlerContext unused, int id, long error) throws Http2Exception {
+    public void onRstStreamRead(ChannelHandlerContext unused, int id, long error)
+            throws Http2Exception {
         Http2Exchange stream = stream(id);
         if (stream == null) return;
         stream.close();
@@ -232,7 +264,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     }
 
     @Override
-    public void onWindowUpdateRead(ChannelHandlerContext unused, int id, int bytes) throws Http2Exception {
+    public void onWindowUpdateRead(ChannelHandlerContext unused, int id, int bytes)
+            throws Http2Exception {
         if (id == 0) {
             sendWindow += bytes;
             require(sendWindow <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
@@ -250,7 +283,9 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     }
 
     @Override
-    public void onPushPromiseRead(ChannelHandlerContext unused, int id, int promised, Http2Headers headers, int padding) throws Http2Exception {
+    public void onPushPromiseRead(
+            ChannelHandlerContext unused, int id, int promised, Http2Headers headers, int padding)
+            throws Http2Exception {
         throw new Http2Exception(Http2Error.PROTOCOL_ERROR);
     }
 
@@ -273,7 +308,9 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
 
     /// A stream that was served and waits again goes to the end, so that none starves.
     private void serveBlocked() {
-        for (int left = blocked.size(); left > 0 && !blocked.isEmpty() && sendWindow > 0 && connection.isWritable(); left--) {
+        for (int left = blocked.size();
+                left > 0 && !blocked.isEmpty() && sendWindow > 0 && connection.isWritable();
+                left--) {
             Http2Exchange stream = blocked.removeFirst();
             if (!stream.sendWaiting()) {
                 blocked.add(stream);
@@ -302,7 +339,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
         isWatching = false;
         resets = Math.max(0, resets - RESETS_PER_SECOND);
         if (resets > 0) watch();
-        if (!hasSettings) fail(Http2Error.PROTOCOL_ERROR, RefusalReason.SILENT, "the client sent no settings");
+        if (!hasSettings)
+            fail(Http2Error.PROTOCOL_ERROR, RefusalReason.SILENT, "the client sent no settings");
         long now = System.nanoTime();
         for (Http2Exchange stream : List.copyOf(streams.values())) {
             if (stream.isOverdue(now)) stream.reset(Http2Error.CANCEL);

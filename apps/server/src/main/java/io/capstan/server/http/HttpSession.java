@@ -7,8 +7,8 @@ import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to a gateway that speaks HTTP. Its first bytes decide between HTTP/2 and HTTP/1.1,
-/// with and without TLS.
+/// One connection to a gateway that speaks HTTP. Its first bytes decide between HTTP/2 and
+/// HTTP/1.1, with and without TLS.
 public final class HttpSession implements GatewaySession {
     /// The head of a request must be complete this long after it has begun.
     static final long HEAD_TIMEOUT_MILLIS = 30_000;
@@ -41,8 +41,10 @@ public final class HttpSession implements GatewaySession {
             connection.close();
             return;
         }
-        if (first.startsWith(PREFACE)) chosen = new Http2Session(context, first.slice(PREFACE.length(), first.length()));
+        if (first.startsWith(PREFACE))
+            chosen = new Http2Session(context, first.slice(PREFACE.length(), first.length()));
         else if (!PREFACE.startsWith(first)) chosen = new Http1Session(context, first);
-        else if (connection.isOverdue()) context.refuse(RefusalReason.SILENT, "the client sent no request");
+        else if (connection.isOverdue())
+            context.refuse(RefusalReason.SILENT, "the client sent no request");
     }
 }

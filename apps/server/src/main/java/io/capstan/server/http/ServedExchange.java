@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
-import io.capstan.serving.session.ClientConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;
@@ -75,7 +74,8 @@ abstract class ServedExchange implements HttpExchange {
     }
 
     boolean isOverdue(long nowNanos) {
-        return holdsIncompleteRequest() && nowNanos - reservedSinceNanos > context.patience().toNanos();
+        return holdsIncompleteRequest()
+                && nowNanos - reservedSinceNanos > context.patience().toNanos();
     }
 
     private void guarded(Runnable call) {

@@ -56,7 +56,8 @@ final class ConnectionOutput {
         }
     }
 
-    /// From now on only the loop writes. All that its waiting tasks write leaves in one system call.
+    /// From now on only the loop writes. All that its waiting tasks write leaves in one system
+    /// call.
     void batchWrites() {
         batches = true;
     }

@@ -123,7 +123,9 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     /// On a secure node, starts TLS if the client's first bytes do, and offers these protocols.
     public void acceptTls(List<String> protocols) {
-        shared.security().ifPresent(secure -> secure.tls().accept(shared.protocol().portName(), channel, protocols));
+        shared.security()
+                .ifPresent(secure ->
+                        secure.tls().accept(shared.protocol().portName(), channel, protocols));
     }
 
     /// Empty if the connection is not encrypted.

@@ -13,7 +13,6 @@ import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.gateway.GatewaySettings;
-import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
@@ -55,7 +54,8 @@ public final class LocalCluster implements AutoCloseable {
             OptionalInt basePort,
             boolean heldDisk,
             int loops,
-            AllowedHosts sagaHosts, boolean hasGateways) {
+            AllowedHosts sagaHosts,
+            boolean hasGateways) {
         public static final int MAX_NODES = 9;
 
         public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk) {
@@ -197,11 +197,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static GatewaySettings gateways(int nativePort) {
-        SortedMap<GatewayKind, ListenerSettings> ports = new TreeMap<>();
+        SortedMap<GatewayKind, InetSocketAddress> ports = new TreeMap<>();
         for (GatewayKind kind : GatewayKind.values())
-            ports.put(kind, GatewaySettings.listener(Addresses.loopback(LocalPorts.gatewayOf(kind, nativePort)), true,
-                    PostgresSettings.defaultMaxConnections(), GatewaySettings.DEFAULT_WRITE_TIMEOUT));
-        return new GatewaySettings(ports, "127.0.0.1");
+            ports.put(kind, Addresses.loopback(LocalPorts.gatewayOf(kind, nativePort)));
+        return GatewaySettings.onLoopback(ports);
     }
 
     /// The nodes, ordered by name.

@@ -42,16 +42,17 @@ public final class LocalPorts {
         return port <= MAX_PORT ? port : 0;
     }
 
-    /// With the default native ports, the first node has the port that the gateway's clients expect,
-    /// and the others follow. Otherwise it is 0: any free one.
+    /// With the default native ports, the first node has the port that the gateway's clients
+    /// expect, and the others follow. Otherwise it is 0: any free one.
     static int gatewayOf(GatewayKind kind, int nativePort) {
         int index = nativePort - NATIVE;
         if (index < 0 || index >= LocalCluster.Plan.MAX_NODES) return 0;
-        return index + switch (kind) {
-            case DYNAMODB -> 8000;
-            case CQL -> 9042;
-            case ETCD -> 2379;
-        };
+        return index
+                + switch (kind) {
+                    case DYNAMODB -> 8000;
+                    case CQL -> 9042;
+                    case ETCD -> 2379;
+                };
     }
 
     static List<Integer> from(int base, int nodes) {

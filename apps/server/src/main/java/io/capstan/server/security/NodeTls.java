@@ -55,7 +55,12 @@ public final class NodeTls {
                                 channel.pipeline().remove(this);
                                 if (message instanceof ByteBuf bytes
                                         && bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD)
-                                    start(channel, false, protocols, refusalLog(port, channel.remoteAddress())); channel.pipeline().fireChannelRead(message);
+                                    start(
+                                            channel,
+                                            false,
+                                            protocols,
+                                            refusalLog(port, channel.remoteAddress()));
+                                channel.pipeline().fireChannelRead(message);
                             }
                         });
     }
@@ -79,7 +84,11 @@ public final class NodeTls {
         return start(socket, refusalLog("native", socket.getRemoteSocketAddress()));
     }
 
-    private void start(Channel channel, boolean asClient, List<String> protocols, Consumer<Throwable> failures) {
+    private void start(
+            Channel channel,
+            boolean asClient,
+            List<String> protocols,
+            Consumer<Throwable> failures) {
         SSLEngine engine = context().jdk().createSSLEngine();
         engine.setUseClientMode(asClient);
         var parameters = TlsContext.parameters();

@@ -25,10 +25,15 @@ final class GatewayMetrics implements GatewayHost.RequestCounter {
     }
 
     @Override
-    public void count(GatewayKind kind, String operation, GatewayNode.Ending ending, long elapsedNanos) {
+    public void count(
+            GatewayKind kind, String operation, GatewayNode.Ending ending, long elapsedNanos) {
         Timer timer = timers.get(new Series(kind, operation, ending));
         if (timer == null)
-            timer = timers.computeIfAbsent(new Series(kind, timers.size() < MAX_SERIES ? operation : "other", ending), this::timer);
+            timer =
+                    timers.computeIfAbsent(
+                            new Series(
+                                    kind, timers.size() < MAX_SERIES ? operation : "other", ending),
+                            this::timer);
         timer.record(Math.max(0, elapsedNanos), TimeUnit.NANOSECONDS);
     }
 

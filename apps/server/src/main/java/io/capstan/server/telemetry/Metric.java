@@ -215,7 +215,9 @@ enum Metric {
             "capstan.gateway.request.duration",
             "capstan_gateway_request_duration_seconds",
             "requests of DynamoDB, CQL and etcd clients, from their arrival to their answer",
-            "gateway", "operation", "outcome"),
+            "gateway",
+            "operation",
+            "outcome"),
     SAGAS_RUNNING(
             Kind.GAUGE,
             "capstan.saga.running",

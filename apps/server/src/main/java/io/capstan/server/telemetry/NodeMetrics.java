@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// that clients choose only the names of some tables become labels.
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
-    private static final List<String> PORTS = List.of("admin", "native", "sql", "dynamodb", "cql", "etcd");
+    private static final List<String> PORTS =
+            List.of("admin", "native", "sql", "dynamodb", "cql", "etcd");
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -3,7 +3,9 @@ package io.capstan.server.gateway;
 import io.capstan.core.Bytes;
 import io.capstan.server.Addresses;
 import io.capstan.server.listener.Listener;
+import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.port.network.EventLoops;
+import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.port.network.Transport;
 import io.capstan.serving.Gateway;
@@ -12,6 +14,8 @@ import io.capstan.serving.http.HttpExchange;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,22 +32,37 @@ final class EchoPort implements AutoCloseable, RefusalListener {
 
     EchoPort(boolean serves) {
         Duration patience = Duration.ofMillis(300);
-        var port = new GatewayPort(GatewayKind.ETCD, loop, Optional.empty(), patience, () -> Optional.of("not yet"));
+        var port =
+                new GatewayPort(
+                        GatewayKind.ETCD,
+                        loop,
+                        Optional.empty(),
+                        patience,
+                        () -> Optional.of("not yet"));
         if (serves) port.start((Gateway.OverHttp) this::handle);
-        listener = Listener.open(GatewaySettings.listener(Addresses.loopback(0), false, 100, patience), port, loops,
-                this, Optional.empty());
+        listener =
+                Listener.open(
+                        new ListenerSettings(Addresses.loopback(0), false, 100, 1, patience),
+                        port,
+                        loops,
+                        this,
+                        Optional.empty());
     }
 
     private void handle(HttpExchange exchange) {
         exchange.onAbort(() -> aborted.add(exchange.path()));
         switch (exchange.path()) {
-            case "/echo" -> exchange.readAll(MAX_BODY_BYTES,
-                    body -> loop.execute(() -> exchange.respond(200, List.of(), body)),
-                    () -> exchange.respond(413, List.of(), Bytes.EMPTY));
+            case "/echo" ->
+                    exchange.readAll(
+                            MAX_BODY_BYTES,
+                            body -> loop.execute(() -> exchange.respond(200, List.of(), body)),
+                            () -> exchange.respond(413, List.of(), Bytes.EMPTY));
             case "/endless" -> {
-                Runnable fill = () -> {
-                    while (exchange.isWritable()) exchange.write(Bytes.wrap(new byte[10_000]));
-                };
+                Runnable fill =
+                        () -> {
+                            while (exchange.isWritable())
+                                exchange.write(Bytes.wrap(new byte[10_000]));
+                        };
                 exchange.start(200, List.of());
                 exchange.onWritable(fill);
                 fill.run();
@@ -59,7 +78,8 @@ final class EchoPort implements AutoCloseable, RefusalListener {
     }
 
     @Override
-    public void refusedBy(java.net.SocketAddress peer, io.capstan.core.request.Outcome.Refused why) {}
+    public void refusedBy(
+            java.net.SocketAddress peer, io.capstan.core.request.Outcome.Refused why) {}
 
     Socket connect() throws IOException {
         Socket socket = new Socket(listener.address().getAddress(), listener.address().getPort());

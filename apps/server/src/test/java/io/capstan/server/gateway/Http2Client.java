@@ -9,7 +9,13 @@ import java.nio.ByteBuffer;
 
 /// Writes and reads single frames of HTTP/2, valid or not.
 final class Http2Client implements AutoCloseable {
-    static final int DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GO_AWAY = 7, WINDOW_UPDATE = 8;
+    static final int DATA = 0,
+            HEADERS = 1,
+            RESET = 3,
+            SETTINGS = 4,
+            PING = 6,
+            GO_AWAY = 7,
+            WINDOW_UPDATE = 8;
     static final int END_STREAM = 1, END_HEADERS = 4;
 
     record Received(int type, int flags, int stream, Bytes payload) {}
@@ -26,7 +32,12 @@ final class Http2Client implements AutoCloseable {
     }
 
     void send(int type, int flags, int stream, byte[] payload) {
-        unsent.writeBytes(ByteBuffer.allocate(9).putInt(payload.length << 8 | type).put((byte) flags).putInt(stream).array());
+        unsent.writeBytes(
+                ByteBuffer.allocate(9)
+                        .putInt(payload.length << 8 | type)
+                        .put((byte) flags)
+                        .putInt(stream)
+                        .array());
         unsent.writeBytes(payload);
     }
 
@@ -36,7 +47,13 @@ final class Http2Client implements AutoCloseable {
 
     /// The first two bytes are POST and http from HPACK's table, and the third is `:path`.
     void post(int stream, String path) {
-        send(HEADERS, END_HEADERS, stream, Bytes.wrap(new byte[] {(byte) 0x83, (byte) 0x86, 4, (byte) path.length()}).concat(Bytes.utf8(path)).toArray());
+        send(
+                HEADERS,
+                END_HEADERS,
+                stream,
+                Bytes.wrap(new byte[] {(byte) 0x83, (byte) 0x86, 4, (byte) path.length()})
+                        .concat(Bytes.utf8(path))
+                        .toArray());
     }
 
     void flush() throws IOException {
@@ -49,7 +66,12 @@ final class Http2Client implements AutoCloseable {
         flush();
         while (true) {
             int head = in.readInt();
-            var frame = new Received(head & 0xff, in.readUnsignedByte(), in.readInt(), Bytes.wrap(in.readNBytes(head >>> 8)));
+            var frame =
+                    new Received(
+                            head & 0xff,
+                            in.readUnsignedByte(),
+                            in.readInt(),
+                            Bytes.wrap(in.readNBytes(head >>> 8)));
             if (frame.type() == type) return frame;
         }
     }

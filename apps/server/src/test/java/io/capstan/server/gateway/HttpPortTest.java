@@ -19,8 +19,14 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class HttpPortTest {
-    private static final int PROTOCOL_ERROR = 1, FRAME_SIZE_ERROR = 6, REFUSED_STREAM = 7, CANCEL = 8, COMPRESSION_ERROR = 9, CALM = 11;
-    private static final String LAST = "POST /echo HTTP/1.1\r\nconnection: close\r\ncontent-length: 2\r\n\r\nok";
+    private static final int PROTOCOL_ERROR = 1,
+            FRAME_SIZE_ERROR = 6,
+            REFUSED_STREAM = 7,
+            CANCEL = 8,
+            COMPRESSION_ERROR = 9,
+            CALM = 11;
+    private static final String LAST =
+            "POST /echo HTTP/1.1\r\nconnection: close\r\ncontent-length: 2\r\n\r\nok";
 
     private final EchoPort port = new EchoPort(true);
 
@@ -37,30 +43,53 @@ class HttpPortTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        for (int i = 0; i < 2_000 && !condition.getAsBoolean(); i++) LockSupport.parkNanos(10_000_000);
+        for (int i = 0; i < 2_000 && !condition.getAsBoolean(); i++)
+            LockSupport.parkNanos(10_000_000);
         assertThat(condition.getAsBoolean()).isTrue();
     }
 
     @Test
     void pipelinedRequestsAreAnsweredInOrder() throws IOException {
-        assertThat(ask(port, "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n1\r\na\r\n1\r\nb\r\n0\r\n\r\nGET /none HTTP/1.1\r\n\r\n" + LAST))
-                .containsSubsequence("200 OK", "\r\n\r\nab", "404 Not Found", "200 OK", "connection: close").endsWith("ok");
+        assertThat(
+                        ask(
+                                port,
+                                "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n1\r\na\r\n1\r\nb\r\n0\r\n\r\nGET /none HTTP/1.1\r\n\r\n"
+                                        + LAST))
+                .containsSubsequence(
+                        "200 OK", "\r\n\r\nab", "404 Not Found", "200 OK", "connection: close")
+                .endsWith("ok");
     }
 
     @Test
     void theConnectionGoesOnAfterABodyThatIsTooLarge() throws IOException {
         int length = EchoPort.MAX_BODY_BYTES + 1;
-        assertThat(ask(port, "POST /echo HTTP/1.1\r\ncontent-length: " + length + "\r\n\r\n" + "x".repeat(length) + LAST))
-                .startsWith("HTTP/1.1 413").endsWith("ok");
+        assertThat(
+                        ask(
+                                port,
+                                "POST /echo HTTP/1.1\r\ncontent-length: "
+                                        + length
+                                        + "\r\n\r\n"
+                                        + "x".repeat(length)
+                                        + LAST))
+                .startsWith("HTTP/1.1 413")
+                .endsWith("ok");
     }
 
     @Test
     void malformedRequestsGetAnErrorAndAClose() throws IOException {
         assertThat(ask(port, "\1\2 nonsense\r\n\r\n")).startsWith("HTTP/1.1 400");
-        assertThat(ask(port, "POST /echo HTTP/1.1\r\ncontent-length: -4\r\n\r\n")).startsWith("HTTP/1.1 400");
-        assertThat(ask(port, "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n")).startsWith("HTTP/1.1 400");
-        assertThat(ask(port, "GET /echo HTTP/1.1\r\nx: " + "y".repeat(40_000) + "\r\n\r\n")).startsWith("HTTP/1.1 431");
-        assertThat(ask(port, "POST /echo HTTP/1.1\r\ncontent-length: 99999\r\n\r\n" + "x".repeat(50_000))).startsWith("HTTP/1.1 408");
+        assertThat(ask(port, "POST /echo HTTP/1.1\r\ncontent-length: -4\r\n\r\n"))
+                .startsWith("HTTP/1.1 400");
+        assertThat(ask(port, "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n"))
+                .startsWith("HTTP/1.1 400");
+        assertThat(ask(port, "GET /echo HTTP/1.1\r\nx: " + "y".repeat(40_000) + "\r\n\r\n"))
+                .startsWith("HTTP/1.1 431");
+        assertThat(
+                        ask(
+                                port,
+                                "POST /echo HTTP/1.1\r\ncontent-length: 99999\r\n\r\n"
+                                        + "x".repeat(50_000)))
+                .startsWith("HTTP/1.1 408");
         assertThat(ask(port, LAST)).endsWith("ok");
     }
 
@@ -75,7 +104,8 @@ class HttpPortTest {
 
     @Test
     void theGatewayHearsOfAClientThatHasLeft() throws IOException {
-        try (Socket socket = port.connect(); var second = new Http2Client(port.connect())) {
+        try (Socket socket = port.connect();
+                var second = new Http2Client(port.connect())) {
             socket.getOutputStream().write("GET /silent HTTP/1.1\r\n\r\n".getBytes(ISO_8859_1));
             second.post(1, "/silent");
             second.next(SETTINGS);
@@ -120,7 +150,8 @@ class HttpPortTest {
         try (var client = new Http2Client(port.connect())) {
             for (int i = 0; i <= 32_768; i++) client.post(2 * i + 1, "/silent");
             Received reset = client.next(RESET);
-            assertThat(List.of(reset.stream(), reset.payload().intAt(0))).containsExactly(65_537, REFUSED_STREAM);
+            assertThat(List.of(reset.stream(), reset.payload().intAt(0)))
+                    .containsExactly(65_537, REFUSED_STREAM);
         }
     }
 
@@ -134,16 +165,22 @@ class HttpPortTest {
     @Test
     void brokenRulesEndTheConnectionWithTheirCode() throws IOException {
         assertThat(goAwayCode(client -> client.post(2, "/echo"))).isEqualTo(PROTOCOL_ERROR);
-        assertThat(goAwayCode(client -> client.send(DATA, 0, 5, new byte[1]))).isEqualTo(PROTOCOL_ERROR);
-        assertThat(goAwayCode(client -> client.send(PING, 0, 0, new byte[3]))).isEqualTo(FRAME_SIZE_ERROR);
-        assertThat(goAwayCode(client -> client.send(DATA, 0, 1, new byte[20_000]))).isEqualTo(FRAME_SIZE_ERROR);
-        assertThat(goAwayCode(client -> client.send(HEADERS, END_HEADERS, 1, new byte[] {-1, 100}))).isEqualTo(COMPRESSION_ERROR);
-        assertThat(goAwayCode(client -> {
-            for (int id = 1; id < 100_000; id += 2) {
-                client.post(id, "/silent");
-                client.sendInt(RESET, id, CANCEL);
-            }
-        })).isEqualTo(CALM);
+        assertThat(goAwayCode(client -> client.send(DATA, 0, 5, new byte[1])))
+                .isEqualTo(PROTOCOL_ERROR);
+        assertThat(goAwayCode(client -> client.send(PING, 0, 0, new byte[3])))
+                .isEqualTo(FRAME_SIZE_ERROR);
+        assertThat(goAwayCode(client -> client.send(DATA, 0, 1, new byte[20_000])))
+                .isEqualTo(FRAME_SIZE_ERROR);
+        assertThat(goAwayCode(client -> client.send(HEADERS, END_HEADERS, 1, new byte[] {-1, 100})))
+                .isEqualTo(COMPRESSION_ERROR);
+        assertThat(
+                        goAwayCode(client -> {
+                            for (int id = 1; id < 100_000; id += 2) {
+                                client.post(id, "/silent");
+                                client.sendInt(RESET, id, CANCEL);
+                            }
+                        }))
+                .isEqualTo(CALM);
     }
 
     @Test

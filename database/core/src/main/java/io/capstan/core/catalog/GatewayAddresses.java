@@ -30,7 +30,8 @@ public final class GatewayAddresses {
 
     public static Bytes encode(SortedMap<String, String> addresses) {
         StringBuilder text = new StringBuilder(FORMAT);
-        addresses.forEach((word, address) -> text.append(';').append(word).append('=').append(address));
+        addresses.forEach(
+                (word, address) -> text.append(';').append(word).append('=').append(address));
         return Bytes.utf8(text.toString());
     }
 

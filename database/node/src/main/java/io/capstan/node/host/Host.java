@@ -115,7 +115,12 @@ public final class Host {
         metrics = wiring.metrics();
         statistics = wiring.dispatch.statistics.local();
         catalog = wiring.base.catalog;
-        knowledge = new ClusterKnowledge(catalog, wiring.dispatch.actors.liveness::liveness, requests.router()::leader, status::term);
+        knowledge =
+                new ClusterKnowledge(
+                        catalog,
+                        wiring.dispatch.actors.liveness::liveness,
+                        requests.router()::leader,
+                        status::term);
         balance = wiring.balance();
         wiring.recover();
     }

@@ -57,7 +57,8 @@ public final class RequestValidator {
         if (request.operation() instanceof Command command
                 && writesSystemTable(request)
                 && !changesHolds(request, command)
-                && !(GatewayAddresses.isChange(command) && catalog.clusterVersion() >= Feature.GATEWAYS.since()))
+                && !(GatewayAddresses.isChange(command)
+                        && catalog.clusterVersion() >= Feature.GATEWAYS.since()))
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.SYSTEM_TABLE,

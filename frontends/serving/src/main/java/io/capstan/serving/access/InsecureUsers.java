@@ -38,15 +38,20 @@ public record InsecureUsers(GatewayLoop loop) implements Users {
     }
 
     @Override
-    public void changeRoles(User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then) {
-        loop.execute(() -> then.accept(new Outcome.Refused(ErrorCode.PERMISSION_DENIED,
-                "an insecure cluster has no users; start its nodes with --certs")));
+    public void changeRoles(
+            User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then) {
+        loop.execute(() ->
+                then.accept(
+                        new Outcome.Refused(
+                                ErrorCode.PERMISSION_DENIED,
+                                "an insecure cluster has no users; start its nodes with --certs")));
     }
 
     /// It could not be stored, so no password matches it.
     @Override
     public void verifierOf(String password, Consumer<PasswordVerifier> then) {
-        loop.execute(() -> then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)));
+        loop.execute(
+                () -> then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)));
     }
 
     @Override

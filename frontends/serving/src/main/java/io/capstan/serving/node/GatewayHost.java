@@ -29,7 +29,8 @@ public final class GatewayHost {
     /// Gets what gateways count.
     @FunctionalInterface
     public interface RequestCounter {
-        void count(GatewayKind kind, String operation, GatewayNode.Ending ending, long elapsedNanos);
+        void count(
+                GatewayKind kind, String operation, GatewayNode.Ending ending, long elapsedNanos);
     }
 
     private static final Duration READY_POLL = Duration.ofMillis(50);
@@ -49,20 +50,24 @@ public final class GatewayHost {
         catalog = host.knowledge().catalog();
         view = new HostView(host, loop, Collections.unmodifiableSortedMap(addresses));
         foreground = new SessionPool(loop, access, host.id());
-        background = new PortCluster(loop, view, new SessionPool(loop, access, host.id()), Requester.BACKGROUND);
+        background =
+                new PortCluster(
+                        loop, view, new SessionPool(loop, access, host.id()), Requester.BACKGROUND);
     }
 
     /// Why no gateway can serve yet; empty if they can.
     public Optional<String> refusal() {
         if (host.waitsFor().isPresent() || catalog.node(host.id()).isEmpty())
             return Optional.of("the node has not read the catalog yet; retry, or use another node");
-        return catalog.versionRefusal(Feature.GATEWAYS, "this gateway").map(Outcome.Refused::message);
+        return catalog.versionRefusal(Feature.GATEWAYS, "this gateway")
+                .map(Outcome.Refused::message);
     }
 
     /// Runs `then` once there is no [#refusal], and tells the other nodes these addresses.
     public void start(SortedMap<GatewayKind, String> served, Runnable then) {
         if (refusal().isPresent()) {
-            // A node without gateways has nothing to withdraw before the cluster's version has them.
+            // A node without gateways has nothing to withdraw before the cluster's version has
+            // them.
             if (!served.isEmpty() || catalog.version() == 0) {
                 var _ = loop.schedule(READY_POLL, () -> start(served, then));
             }
@@ -77,16 +82,29 @@ public final class GatewayHost {
         SortedMap<String, String> byWord = new TreeMap<>();
         addresses.forEach((kind, address) -> byWord.put(kind.word(), address));
         Bytes key = GatewayAddresses.key(host.id());
-        Optional<Bytes> wanted = Optional.of(GatewayAddresses.encode(byWord)).filter(_ -> !byWord.isEmpty());
+        Optional<Bytes> wanted =
+                Optional.of(GatewayAddresses.encode(byWord)).filter(_ -> !byWord.isEmpty());
         if (catalog.row(key).equals(wanted)) return;
-        Mutation change = wanted.isPresent() ? new Mutation.Put(key, wanted.get()) : new Mutation.Delete(key);
-        background.write(TableId.SYSTEM, List.of(), List.of(change), _ -> {
-            var _ = loop.schedule(RETRY_PAUSE, this::publish);
-        });
+        Mutation change =
+                wanted.isPresent() ? new Mutation.Put(key, wanted.get()) : new Mutation.Delete(key);
+        background.write(
+                TableId.SYSTEM,
+                List.of(),
+                List.of(change),
+                _ -> {
+                    var _ = loop.schedule(RETRY_PAUSE, this::publish);
+                });
     }
 
     public GatewayNode node(GatewayKind kind, Users users, RequestCounter counter) {
-        return new HostedNode(kind, loop, view, new PortCluster(loop, view, foreground, Requester.FOREGROUND), background, users, counter);
+        return new HostedNode(
+                kind,
+                loop,
+                view,
+                new PortCluster(loop, view, foreground, Requester.FOREGROUND),
+                background,
+                users,
+                counter);
     }
 
     private record HostedNode(
@@ -101,7 +119,8 @@ public final class GatewayHost {
 
         @Override
         public Cluster cluster(User user) {
-            return new PortCluster(loop, view, cluster.sessions(), new Requester(user.name(), false));
+            return new PortCluster(
+                    loop, view, cluster.sessions(), new Requester(user.name(), false));
         }
 
         @Override

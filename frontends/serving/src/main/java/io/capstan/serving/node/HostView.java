@@ -67,14 +67,23 @@ final class HostView implements ClusterView {
 
     @Override
     public List<ClusterNode> nodes() {
-        if (nodesAsOf == catalog.changes() && nodes.stream().allMatch(node -> node.isAlive() == isAlive(node.id())))
+        if (nodesAsOf == catalog.changes()
+                && nodes.stream().allMatch(node -> node.isAlive() == isAlive(node.id())))
             return nodes;
         nodesAsOf = catalog.changes();
         Localities localities = Localities.in(catalog.rows());
-        nodes = catalog.nodes().stream()
-                .sorted(Comparator.comparing(NodeEntry::id))
-                .map(node -> new ClusterNode(node.id(), node.name(), node.address(), localities.of(node.id()), isAlive(node.id()), addresses(node.id())))
-                .toList();
+        nodes =
+                catalog.nodes().stream()
+                        .sorted(Comparator.comparing(NodeEntry::id))
+                        .map(node ->
+                                new ClusterNode(
+                                        node.id(),
+                                        node.name(),
+                                        node.address(),
+                                        localities.of(node.id()),
+                                        isAlive(node.id()),
+                                        addresses(node.id())))
+                        .toList();
         return nodes;
     }
 
@@ -84,7 +93,9 @@ final class HostView implements ClusterView {
 
     private SortedMap<GatewayKind, String> addresses(NodeId node) {
         if (node.equals(self())) return ownAddresses;
-        SortedMap<String, String> stored = GatewayAddresses.decode(catalog.row(GatewayAddresses.key(node)).orElse(Bytes.EMPTY));
+        SortedMap<String, String> stored =
+                GatewayAddresses.decode(
+                        catalog.row(GatewayAddresses.key(node)).orElse(Bytes.EMPTY));
         SortedMap<GatewayKind, String> addresses = new TreeMap<>();
         for (GatewayKind kind : GatewayKind.values())
             if (stored.containsKey(kind.word())) addresses.put(kind, stored.get(kind.word()));
@@ -125,11 +136,16 @@ final class HostView implements ClusterView {
     }
 
     private void checkLater(long reportedChanges) {
-        var _ = loop.schedule(CHECK_INTERVAL, () -> {
-            boolean hasChanged = reportedChanges != catalog.changes() || !reportedNodes.equals(nodes());
-            reportedNodes = nodes();
-            checkLater(catalog.changes());
-            if (hasChanged) listeners.forEach(loop::execute);
-        });
+        var _ =
+                loop.schedule(
+                        CHECK_INTERVAL,
+                        () -> {
+                            boolean hasChanged =
+                                    reportedChanges != catalog.changes()
+                                            || !reportedNodes.equals(nodes());
+                            reportedNodes = nodes();
+                            checkLater(catalog.changes());
+                            if (hasChanged) listeners.forEach(loop::execute);
+                        });
     }
 }

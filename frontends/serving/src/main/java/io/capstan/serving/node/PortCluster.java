@@ -34,9 +34,14 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
             Function<TransactionCore, AsyncResult<T>> program,
             Consumer<T> committed,
             Consumer<Outcome> failed) {
-        TransactionId id = new TransactionId(Math.max(loop.wallMillis(), view.time().millis()), loop.randomLong());
+        TransactionId id =
+                new TransactionId(
+                        Math.max(loop.wallMillis(), view.time().millis()), loop.randomLong());
         run(
-                AsyncResult.from(() -> AsyncResult.of(TransactionCore.begin(this, id, options, TransactionLimits.MAX_PART_ROWS))),
+                AsyncResult.from(() ->
+                        AsyncResult.of(
+                                TransactionCore.begin(
+                                        this, id, options, TransactionLimits.MAX_PART_ROWS))),
                 program,
                 value -> loop.execute(() -> committed.accept(value)),
                 failure -> loop.execute(() -> failed.accept(failure.outcome())));
@@ -55,14 +60,23 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
                                         committed,
                                         failure -> {
                                             transaction.rollback();
-                                            if (transaction.canRunAgain()) run(transaction.nextRun(), program, committed, failed);
+                                            if (transaction.canRunAgain())
+                                                run(
+                                                        transaction.nextRun(),
+                                                        program,
+                                                        committed,
+                                                        failed);
                                             else failed.accept(failure);
                                         }),
                 failed);
     }
 
     @Override
-    public void ensureTable(String name, Map<String, String> options, Consumer<TableEntry> ready, Consumer<Outcome> failed) {
+    public void ensureTable(
+            String name,
+            Map<String, String> options,
+            Consumer<TableEntry> ready,
+            Consumer<Outcome> failed) {
         loop.execute(new TableCreation(this, name, options, ready, failed)::start);
     }
 

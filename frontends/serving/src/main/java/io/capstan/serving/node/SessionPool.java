@@ -51,7 +51,8 @@ public final class SessionPool {
 
     private PooledSession sessionWithRoom() {
         for (PooledSession each : sessions) if (each.session.hasRoom()) return each;
-        if (sessions.size() == MAX_SESSIONS) return sessions.get(Math.floorMod(overflows++, MAX_SESSIONS));
+        if (sessions.size() == MAX_SESSIONS)
+            return sessions.get(Math.floorMod(overflows++, MAX_SESSIONS));
         sessions.add(new PooledSession());
         return sessions.getLast();
     }
@@ -74,13 +75,24 @@ public final class SessionPool {
 
         PooledSession() {
             access.open().accept(endpoint);
-            session = new PortSession(access.port(), this::answered, endpoint, new ClientId(loop.randomLong()), self, new Randomness(loop.randomLong()), ClientOptions.DEFAULT);
+            session =
+                    new PortSession(
+                            access.port(),
+                            this::answered,
+                            endpoint,
+                            new ClientId(loop.randomLong()),
+                            self,
+                            new Randomness(loop.randomLong()),
+                            ClientOptions.DEFAULT);
             session.share();
         }
 
         void submit(ClientRequest request, Requester requester, Consumer<Outcome> then) {
-            if (newestWrite.seen().isAfter(session.session().token().seen())) session.session().merge(newestWrite);
-            callbacks.put(session.submit(loop.monotonicNanos(), loop.wallMillis(), request, requester), then);
+            if (newestWrite.seen().isAfter(session.session().token().seen()))
+                session.session().merge(newestWrite);
+            callbacks.put(
+                    session.submit(loop.monotonicNanos(), loop.wallMillis(), request, requester),
+                    then);
             drainSoon();
         }
 
@@ -102,7 +114,10 @@ public final class SessionPool {
             if (next >= timerNanos) return;
             cancelTimer.run();
             timerNanos = next;
-            cancelTimer = loop.schedule(Duration.ofNanos(Math.max(0, next - loop.monotonicNanos())), this::elapsed);
+            cancelTimer =
+                    loop.schedule(
+                            Duration.ofNanos(Math.max(0, next - loop.monotonicNanos())),
+                            this::elapsed);
         }
 
         private void finish(RequestResult result) {

@@ -38,10 +38,14 @@ record TableCreation(
     private static final Duration POLL = Duration.ofMillis(5);
 
     void start() {
-        cluster.get(TableId.SYSTEM, Consistency.LINEARIZABLE, CatalogKeys.table(name), found -> {
-            if (found instanceof Outcome.Done done && rows(done).isEmpty()) create();
-            else awaitCatalog(found);
-        });
+        cluster.get(
+                TableId.SYSTEM,
+                Consistency.LINEARIZABLE,
+                CatalogKeys.table(name),
+                found -> {
+                    if (found instanceof Outcome.Done done && rows(done).isEmpty()) create();
+                    else awaitCatalog(found);
+                });
     }
 
     private void create() {
@@ -50,40 +54,53 @@ record TableCreation(
         placement.keySet().retainAll(List.of(Placement.PLACES, Placement.LEADER_PREFERENCE));
         policy.keySet().removeAll(placement.keySet());
         int nodes = cluster.view().nodes().size();
-        boolean isShort = !options.containsKey("replicas") && nodes < TablePolicy.DEFAULT.replicas();
+        boolean isShort =
+                !options.containsKey("replicas") && nodes < TablePolicy.DEFAULT.replicas();
         if (isShort) policy.put("replicas", Integer.toString(nodes));
         switch (PolicyOptions.draft(policy)) {
             case PolicyCheck.Refused refused ->
-                    failed.accept(new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, refused.toString()));
+                    failed.accept(
+                            new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, refused.toString()));
             case PolicyCheck.Accepted accepted ->
-                    cluster.administer(operation(accepted.policy(), placement, isShort), this::created);
+                    cluster.administer(
+                            operation(accepted.policy(), placement, isShort), this::created);
         }
     }
 
-    private AdminOperation.ClusterAdminOperation operation(TablePolicy policy, SortedMap<String, String> placement, boolean isShort) {
-        var table = new AdminOperation.CreateTable(name, policy, options.containsKey("consistency"));
+    private AdminOperation.ClusterAdminOperation operation(
+            TablePolicy policy, SortedMap<String, String> placement, boolean isShort) {
+        var table =
+                new AdminOperation.CreateTable(name, policy, options.containsKey("consistency"));
         if (!placement.isEmpty()) return new AdminOperation.CreatePlacedTable(table, placement);
-        return isShort && policy.has(Trait.ONE_ORDER) ? new AdminOperation.CreateGrowingTable(table) : table;
+        return isShort && policy.has(Trait.ONE_ORDER)
+                ? new AdminOperation.CreateGrowingTable(table)
+                : table;
     }
 
     private void created(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.TABLE_EXISTS) start();
+        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.TABLE_EXISTS)
+            start();
         else awaitCatalog(outcome);
     }
 
     private void awaitCatalog(Outcome outcome) {
         if (outcome instanceof Outcome.Done done)
             poll(
-                    TableEntryCodec.INSTANCE.read(new WireReader(rows(done).getFirst().value())).id(),
+                    TableEntryCodec.INSTANCE
+                            .read(new WireReader(rows(done).getFirst().value()))
+                            .id(),
                     cluster.monotonicNanos() + Cluster.DEADLINE.toNanos());
         else failed.accept(outcome);
     }
 
     private void poll(TableId id, long untilNanos) {
-        Optional<TableEntry> known = cluster.view().table(name).filter(table -> table.id().value() >= id.value());
+        Optional<TableEntry> known =
+                cluster.view().table(name).filter(table -> table.id().value() >= id.value());
         if (known.isPresent()) ready.accept(known.get());
         else if (cluster.monotonicNanos() - untilNanos >= 0)
-            failed.accept(new Outcome.Unknown("table " + name + " was created, but this node does not know it yet"));
+            failed.accept(
+                    new Outcome.Unknown(
+                            "table " + name + " was created, but this node does not know it yet"));
         else cluster.schedule(POLL, () -> poll(id, untilNanos));
     }
 

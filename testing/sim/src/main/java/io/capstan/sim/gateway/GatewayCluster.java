@@ -31,17 +31,35 @@ public final class GatewayCluster {
     private final List<Throwable> defects = new ArrayList<>();
 
     /// Returns once all gateways serve. `prepare` may change the world before its nodes start.
-    public GatewayCluster(int nodes, GatewayKind kind, Function<GatewayNode, Gateway> factory, Consumer<World> prepare) {
+    public GatewayCluster(
+            int nodes,
+            GatewayKind kind,
+            Function<GatewayNode, Gateway> factory,
+            Consumer<World> prepare) {
         LogOptions log = new LogOptions(16 << 20, 16, 16_384, 16 << 20, 1 << 20, 16L << 20);
-        world = new World(
-                new WorldOptions(1, nodes, 1, LinkProfile.RELIABLE, ReplicationOptions.DEFAULT, 16 << 20, Duration.ofSeconds(5), log, 250),
-                new Observer());
+        world =
+                new World(
+                        new WorldOptions(
+                                1,
+                                nodes,
+                                1,
+                                LinkProfile.RELIABLE,
+                                ReplicationOptions.DEFAULT,
+                                16 << 20,
+                                Duration.ofSeconds(5),
+                                log,
+                                250),
+                        new Observer());
         world.useNewestVersion();
         prepare.accept(world);
         for (int place = 1; place <= nodes; place++) world.startNode(place, "n" + place);
         gateways = new GatewayNodes(world, kind, factory, new Randomness(1), defects::add);
-        runUntil(() -> gateways.serving().size() == nodes
-                && gateways.serving().stream().allMatch(place -> gateways.node(place).view().nodes().stream().allMatch(node -> node.address(kind).isPresent())));
+        runUntil(() ->
+                gateways.serving().size() == nodes
+                        && gateways.serving().stream()
+                                .allMatch(place ->
+                                        gateways.node(place).view().nodes().stream()
+                                                .allMatch(node -> node.address(kind).isPresent())));
     }
 
     /// For faults: `world().node(2).crash(...)`.
@@ -69,8 +87,11 @@ public final class GatewayCluster {
 
     /// Throws if that takes too long, or a gateway or replica has failed.
     public void runUntil(BooleanSupplier condition) {
-        boolean holds = world.runUntil(() -> !defects.isEmpty() || condition.getAsBoolean(), PATIENCE.toNanos());
-        if (!defects.isEmpty()) throw new IllegalStateException("a node has failed", defects.removeFirst());
+        boolean holds =
+                world.runUntil(
+                        () -> !defects.isEmpty() || condition.getAsBoolean(), PATIENCE.toNanos());
+        if (!defects.isEmpty())
+            throw new IllegalStateException("a node has failed", defects.removeFirst());
         if (!holds) throw new IllegalStateException("nothing happened for " + PATIENCE);
     }
 

@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one kind of gateway on every node of a world. A gateway starts with its node's process,
-/// and dies with it, together with all its state and connections. Clients reach every node,
-/// whatever the partitions between nodes.
+/// Runs one kind of gateway on every node of a world. A gateway starts with its node's process, and
+/// dies with it, together with all its state and connections. Clients reach every node, whatever
+/// the partitions between nodes.
 public final class GatewayNodes {
     static final Header GRPC = new Header("content-type", "application/grpc");
     private static final long WATCH_INTERVAL_NANOS = 20_000_000;
@@ -57,7 +57,12 @@ public final class GatewayNodes {
     private boolean isClosed;
 
     /// The first node must have started. `defects` gets what the gateways throw or report.
-    public GatewayNodes(World world, GatewayKind kind, Function<GatewayNode, Gateway> factory, Randomness random, Consumer<Throwable> defects) {
+    public GatewayNodes(
+            World world,
+            GatewayKind kind,
+            Function<GatewayNode, Gateway> factory,
+            Randomness random,
+            Consumer<Throwable> defects) {
         this.world = world;
         this.kind = kind;
         this.factory = factory;
@@ -79,17 +84,26 @@ public final class GatewayNodes {
 
     private void start(SimNode node) {
         var loop = new SimulatedLoop(world, node, new Randomness(random.nextLong()), defects);
-        var host = new GatewayHost(node.host(), new PortAccess(node.requestPort(), _ -> {}, _ -> {}), loop);
+        var host =
+                new GatewayHost(
+                        node.host(), new PortAccess(node.requestPort(), _ -> {}, _ -> {}), loop);
         String address = "127.0.0." + node.place() + ":" + PORT;
-        var instance = new Instance(loop, host.node(kind, new InsecureUsers(loop), (_, _, _, _) -> {}), address);
+        var instance =
+                new Instance(
+                        loop,
+                        host.node(kind, new InsecureUsers(loop), (_, _, _, _) -> {}),
+                        address);
         instances.put(node.place(), instance);
         SortedMap<GatewayKind, String> served = new TreeMap<>();
         served.put(kind, address);
-        loop.execute(() -> host.start(served, () -> {
-            Gateway gateway = factory.apply(instance.node);
-            gateway.start();
-            instance.gateway = gateway;
-        }));
+        loop.execute(() ->
+                host.start(
+                        served,
+                        () -> {
+                            Gateway gateway = factory.apply(instance.node);
+                            gateway.start();
+                            instance.gateway = gateway;
+                        }));
     }
 
     /// The places whose gateways take requests now.
@@ -99,7 +113,9 @@ public final class GatewayNodes {
 
     /// Empty while the node is down or starts.
     public Optional<Gateway> gateway(int place) {
-        return Optional.ofNullable(instances.get(place)).filter(it -> it.loop.isAlive()).map(it -> it.gateway);
+        return Optional.ofNullable(instances.get(place))
+                .filter(it -> it.loop.isAlive())
+                .map(it -> it.gateway);
     }
 
     /// What the latest gateway in this place has got from its node.
@@ -110,10 +126,17 @@ public final class GatewayNodes {
     /// Begins a request; its body and its end must follow. It breaks if the gateway does not serve.
     public HttpCall http(int place, String method, String target, List<Header> headers) {
         Instance instance = instance(place);
-        return new HttpCall(link(instance), instance.client, method, target, headers, exchange -> {
-            if (instance.gateway instanceof Gateway.OverHttp gateway) gateway.handle(exchange);
-            else exchange.abort();
-        });
+        return new HttpCall(
+                link(instance),
+                instance.client,
+                method,
+                target,
+                headers,
+                exchange -> {
+                    if (instance.gateway instanceof Gateway.OverHttp gateway)
+                        gateway.handle(exchange);
+                    else exchange.abort();
+                });
     }
 
     public HttpCall post(int place, String target, List<Header> headers, Bytes body) {
@@ -122,21 +145,26 @@ public final class GatewayNodes {
 
     /// Begins a gRPC call, such as `/etcdserverpb.KV/Range`.
     public HttpCall grpc(int place, String method, List<Header> metadata) {
-        return http(place, "POST", method, Stream.concat(Stream.of(GRPC), metadata.stream()).toList());
+        return http(
+                place, "POST", method, Stream.concat(Stream.of(GRPC), metadata.stream()).toList());
     }
 
     /// The connection closes if the gateway does not serve.
     public TcpClient connect(int place) {
         Instance instance = instance(place);
-        return new TcpClient(link(instance), connection -> {
-            if (instance.gateway instanceof Gateway.OverTcp gateway) connection.start(gateway.open(connection, instance.client));
-            else connection.close();
-        });
+        return new TcpClient(
+                link(instance),
+                connection -> {
+                    if (instance.gateway instanceof Gateway.OverTcp gateway)
+                        connection.start(gateway.open(connection, instance.client));
+                    else connection.close();
+                });
     }
 
     /// Breaks one connection, if there is any.
     public void cutOne() {
-        List<Link> open = instances.values().stream().flatMap(instance -> instance.links.stream()).toList();
+        List<Link> open =
+                instances.values().stream().flatMap(instance -> instance.links.stream()).toList();
         if (!open.isEmpty()) random.pick(open).cut();
     }
 
@@ -150,6 +178,7 @@ public final class GatewayNodes {
     }
 
     private Instance instance(int place) {
-        return Objects.requireNonNull(instances.get(place), "no gateway has started in this place yet");
+        return Objects.requireNonNull(
+                instances.get(place), "no gateway has started in this place yet");
     }
 }

@@ -27,7 +27,13 @@ public final class HttpCall {
     private boolean isOver;
     private boolean isComplete;
 
-    HttpCall(Link link, RemoteClient client, String method, String target, List<Header> headers, Consumer<HttpExchange> handler) {
+    HttpCall(
+            Link link,
+            RemoteClient client,
+            String method,
+            String target,
+            List<Header> headers,
+            Consumer<HttpExchange> handler) {
         this.link = link;
         isGrpc = headers.contains(GatewayNodes.GRPC);
         exchange = new SimulatedExchange(link, this, client, method, target, headers, isGrpc);
@@ -42,7 +48,10 @@ public final class HttpCall {
 
     /// Sends a message in gRPC's framing.
     public HttpCall sendMessage(Bytes message) {
-        return send(Bytes.ofLong(message.length()).slice(Long.BYTES - GRPC_PREFIX_BYTES, Long.BYTES).concat(message));
+        return send(
+                Bytes.ofLong(message.length())
+                        .slice(Long.BYTES - GRPC_PREFIX_BYTES, Long.BYTES)
+                        .concat(message));
     }
 
     public HttpCall endRequest() {
@@ -93,7 +102,10 @@ public final class HttpCall {
 
     /// A header or trailer, such as `grpc-status`.
     public Optional<String> field(String name) {
-        return fields.stream().filter(field -> field.name().equals(name)).map(Header::value).findFirst();
+        return fields.stream()
+                .filter(field -> field.name().equals(name))
+                .map(Header::value)
+                .findFirst();
     }
 
     public Bytes body() {
@@ -113,7 +125,9 @@ public final class HttpCall {
     void data(Bytes part) {
         body = body.concat(part);
         if (!isGrpc) onData.accept(part);
-        while (isGrpc && body.length() >= GRPC_PREFIX_BYTES && body.length() - GRPC_PREFIX_BYTES >= body.intAt(1)) {
+        while (isGrpc
+                && body.length() >= GRPC_PREFIX_BYTES
+                && body.length() - GRPC_PREFIX_BYTES >= body.intAt(1)) {
             int end = GRPC_PREFIX_BYTES + body.intAt(1);
             messages.add(body.slice(GRPC_PREFIX_BYTES, end));
             body = body.slice(end, body.length());

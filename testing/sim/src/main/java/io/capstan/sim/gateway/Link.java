@@ -46,10 +46,13 @@ final class Link {
     void toClient(int bytes, Runnable arrival) {
         unreadBytes += bytes;
         lastAtClient = Math.max(lastAtClient, world.now() + delay());
-        world.scheduler().at(lastAtClient, () -> {
-            unread.add(() -> read(bytes, arrival));
-            setReading(isReading);
-        });
+        world.scheduler()
+                .at(
+                        lastAtClient,
+                        () -> {
+                            unread.add(() -> read(bytes, arrival));
+                            setReading(isReading);
+                        });
     }
 
     private void read(int bytes, Runnable arrival) {

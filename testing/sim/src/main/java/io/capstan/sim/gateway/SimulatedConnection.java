@@ -13,8 +13,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The gateway's side of a [TcpClient]. It has no pool: such gateways use
-/// [GatewayLoop#offload].
+/// The gateway's side of a [TcpClient]. It has no pool: such gateways use [GatewayLoop#offload].
 final class SimulatedConnection implements ClientConnection {
     private final Link link;
     private final TcpClient client;
@@ -28,10 +27,11 @@ final class SimulatedConnection implements ClientConnection {
         this.link = link;
         this.client = client;
         link.whenWritable = this::advance;
-        link.whenBrokenAtGateway = () -> {
-            hasClientLeft = true;
-            advance();
-        };
+        link.whenBrokenAtGateway =
+                () -> {
+                    hasClientLeft = true;
+                    advance();
+                };
     }
 
     void start(GatewaySession opened) {
@@ -98,10 +98,13 @@ final class SimulatedConnection implements ClientConnection {
         isOverdue = false;
         cancelDeadline.run();
         if (timeoutMillis == NO_DEADLINE) return;
-        cancelDeadline = link.loop.schedule(Duration.ofMillis(timeoutMillis), () -> {
-            isOverdue = true;
-            advance();
-        });
+        cancelDeadline =
+                link.loop.schedule(
+                        Duration.ofMillis(timeoutMillis),
+                        () -> {
+                            isOverdue = true;
+                            advance();
+                        });
     }
 
     @Override
@@ -121,7 +124,8 @@ final class SimulatedConnection implements ClientConnection {
 
     @Override
     public PooledWork runInPool(Priority priority, Consumer<PooledWork> work) {
-        throw new IllegalStateException("a simulated connection has no pool; use GatewayLoop.offload");
+        throw new IllegalStateException(
+                "a simulated connection has no pool; use GatewayLoop.offload");
     }
 
     @Override

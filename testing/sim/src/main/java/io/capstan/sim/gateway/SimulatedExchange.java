@@ -22,7 +22,14 @@ final class SimulatedExchange implements HttpExchange {
     private Runnable onAbort = () -> {};
     private boolean isEnded;
 
-    SimulatedExchange(Link link, HttpCall call, RemoteClient client, String method, String target, List<Header> headers, boolean isHttp2) {
+    SimulatedExchange(
+            Link link,
+            HttpCall call,
+            RemoteClient client,
+            String method,
+            String target,
+            List<Header> headers,
+            boolean isHttp2) {
         this.link = link;
         this.call = call;
         this.client = client;
@@ -30,14 +37,16 @@ final class SimulatedExchange implements HttpExchange {
         this.target = target.split("\\?", 2);
         this.headers = headers;
         this.isHttp2 = isHttp2;
-        link.whenWritable = () -> {
-            if (isWritable()) onWritable.run();
-        };
-        link.whenBrokenAtGateway = () -> {
-            if (isEnded) return;
-            isEnded = true;
-            onAbort.run();
-        };
+        link.whenWritable =
+                () -> {
+                    if (isWritable()) onWritable.run();
+                };
+        link.whenBrokenAtGateway =
+                () -> {
+                    if (isEnded) return;
+                    isEnded = true;
+                    onAbort.run();
+                };
     }
 
     /// Empty for the end of the request.

@@ -76,32 +76,40 @@ final class SimulatedLoop implements GatewayLoop {
     @Override
     public Runnable schedule(Duration delay, Runnable task) {
         boolean[] isCancelled = {false};
-        at(monotonicNanos() + delay.toNanos(), () -> {
-            if (!isCancelled[0]) task.run();
-        });
+        at(
+                monotonicNanos() + delay.toNanos(),
+                () -> {
+                    if (!isCancelled[0]) task.run();
+                });
         return () -> isCancelled[0] = true;
     }
 
     /// The clock may be suspended or change its rate meanwhile.
     private void at(long dueNanos, Runnable task) {
-        world.scheduler().at(Math.max(world.now() + 1, node.clock().virtualNanosAt(dueNanos)), () -> execute(() -> {
-            if (monotonicNanos() >= dueNanos) task.run();
-            else at(dueNanos, task);
-        }));
+        world.scheduler()
+                .at(
+                        Math.max(world.now() + 1, node.clock().virtualNanosAt(dueNanos)),
+                        () ->
+                                execute(() -> {
+                                    if (monotonicNanos() >= dueNanos) task.run();
+                                    else at(dueNanos, task);
+                                }));
     }
 
     @Override
     public <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed) {
-        at(monotonicNanos() + random.below(MAX_OFFLOAD_NANOS), () -> {
-            T result;
-            try {
-                result = work.get();
-            } catch (RuntimeException failure) {
-                failed.accept(failure);
-                return;
-            }
-            then.accept(result);
-        });
+        at(
+                monotonicNanos() + random.below(MAX_OFFLOAD_NANOS),
+                () -> {
+                    T result;
+                    try {
+                        result = work.get();
+                    } catch (RuntimeException failure) {
+                        failed.accept(failure);
+                        return;
+                    }
+                    then.accept(result);
+                });
     }
 
     @Override

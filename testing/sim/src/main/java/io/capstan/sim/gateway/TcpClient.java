@@ -15,10 +15,11 @@ public final class TcpClient {
     TcpClient(Link link, Consumer<SimulatedConnection> accept) {
         this.link = link;
         connection = new SimulatedConnection(link, this);
-        link.whenBrokenAtClient = () -> {
-            isClosed = true;
-            onClose.run();
-        };
+        link.whenBrokenAtClient =
+                () -> {
+                    isClosed = true;
+                    onClose.run();
+                };
         link.toGateway(() -> accept.accept(connection));
     }
 

@@ -24,28 +24,37 @@ class GatewayClusterTest {
 
     /// Echoes the messages of a gRPC call.
     private static Gateway echo(GatewayNode node) {
-        return (Gateway.OverHttp) exchange -> {
-            GrpcCall call = new GrpcCall(exchange, 8);
-            call.read(new GrpcCall.Listener() {
-                @Override
-                public void message(Bytes message) {
-                    call.send(message);
-                }
+        return (Gateway.OverHttp)
+                exchange -> {
+                    GrpcCall call = new GrpcCall(exchange, 8);
+                    call.read(
+                            new GrpcCall.Listener() {
+                                @Override
+                                public void message(Bytes message) {
+                                    call.send(message);
+                                }
 
-                @Override
-                public void halfClose() {
-                    call.close(GrpcStatus.OK, "");
-                }
-            });
-        };
+                                @Override
+                                public void halfClose() {
+                                    call.close(GrpcStatus.OK, "");
+                                }
+                            });
+                };
     }
 
-    private final GatewayCluster cluster = new GatewayCluster(3, GatewayKind.ETCD, GatewayClusterTest::echo, _ -> {});
+    private final GatewayCluster cluster =
+            new GatewayCluster(3, GatewayKind.ETCD, GatewayClusterTest::echo, _ -> {});
 
     private TableEntry table(int place) {
-        return cluster.<TableEntry>await(then -> requests(place).ensureTable("etcd.t", Map.of("shards", "1"), then, failed -> {
-            throw new AssertionError(failed.toString());
-        }));
+        return cluster.<TableEntry>await(then ->
+                requests(place)
+                        .ensureTable(
+                                "etcd.t",
+                                Map.of("shards", "1"),
+                                then,
+                                failed -> {
+                                    throw new AssertionError(failed.toString());
+                                }));
     }
 
     private Cluster requests(int place) {
@@ -55,7 +64,8 @@ class GatewayClusterTest {
     @Test
     void messagesArriveWholeHoweverTheyAreCutAndALargeOneEndsTheCall() {
         HttpCall call = cluster.gateways().grpc(1, "/echo", List.of());
-        for (byte each : new byte[] {0, 0, 0, 0, 2, 'a', 'b', 0, 0, 0, 0, 0}) call.send(Bytes.wrap(new byte[] {each}));
+        for (byte each : new byte[] {0, 0, 0, 0, 2, 'a', 'b', 0, 0, 0, 0, 0})
+            call.send(Bytes.wrap(new byte[] {each}));
         cluster.await(call.sendMessage(Bytes.utf8("123456789")));
         assertThat(call.messages()).containsExactly(Bytes.utf8("ab"), Bytes.EMPTY);
         assertThat(call.field("grpc-status")).contains("8");
@@ -75,7 +85,12 @@ class GatewayClusterTest {
         assertThat(table(2)).isEqualTo(table);
         List<Outcome> outcomes = new ArrayList<>();
         for (int i = 0; i < 600; i++)
-            requests(1).write(table.id(), List.of(), List.of(new Mutation.Put(KEY, KEY)), outcomes::add);
+            requests(1)
+                    .write(
+                            table.id(),
+                            List.of(),
+                            List.of(new Mutation.Put(KEY, KEY)),
+                            outcomes::add);
         cluster.runUntil(() -> outcomes.size() == 600);
         assertThat(outcomes).allMatch(Outcome.Done.class::isInstance);
     }
@@ -85,12 +100,29 @@ class GatewayClusterTest {
         TableEntry table = table(1);
         List<Object> counts = new ArrayList<>();
         for (int place = 1; place <= 3; place++)
-            requests(place).<Long>transact(TransactionOptions.DEFAULT,
-                    transaction -> transaction.get(table, List.of(KEY)).map(rows -> {
-                        long next = rows.isEmpty() ? 1 : rows.values().iterator().next().value().longAt(0) + 1;
-                        transaction.write(table, new Mutation.Put(KEY, Bytes.ofLong(next)));
-                        return next;
-                    }), counts::add, counts::add);
+            requests(place)
+                    .<Long>transact(
+                            TransactionOptions.DEFAULT,
+                            transaction ->
+                                    transaction
+                                            .get(table, List.of(KEY))
+                                            .map(rows -> {
+                                                long next =
+                                                        rows.isEmpty()
+                                                                ? 1
+                                                                : rows.values()
+                                                                                .iterator()
+                                                                                .next()
+                                                                                .value()
+                                                                                .longAt(0)
+                                                                        + 1;
+                                                transaction.write(
+                                                        table,
+                                                        new Mutation.Put(KEY, Bytes.ofLong(next)));
+                                                return next;
+                                            }),
+                            counts::add,
+                            counts::add);
         cluster.runUntil(() -> counts.size() == 3);
         assertThat(counts).containsExactlyInAnyOrder(1L, 2L, 3L);
     }
