@@ -1,0 +1,82 @@
+package io.capstan.dynamo.api;
+
+import io.capstan.dynamo.store.Deferred;
+import io.capstan.dynamo.value.ApiException;
+import io.capstan.dynamo.value.ErrorType;
+import io.capstan.serving.json.Json;
+import java.util.List;
+
+/// The operations that describe the service, and features of a table that are always off.
+final class AccountOperations {
+    private AccountOperations() {}
+
+    /// DynamoDB's default quotas. Capstan does not enforce them.
+    static Deferred<Json.Obj> describeLimits() {
+        return Deferred.of(
+                new Json.Obj()
+                        .put("AccountMaxReadCapacityUnits", 80_000)
+                        .put("AccountMaxWriteCapacityUnits", 80_000)
+                        .put("TableMaxReadCapacityUnits", 40_000)
+                        .put("TableMaxWriteCapacityUnits", 40_000));
+    }
+
+    static Deferred<Json.Obj> describeEndpoints(Call call) {
+        return Deferred.of(
+                new Json.Obj()
+                        .put(
+                                "Endpoints",
+                                Json.of(
+                                        List.of(
+                                                new Json.Obj()
+                                                        .put("Address", call.host())
+                                                        .put("CachePeriodInMinutes", 1440)))));
+    }
+
+    static Deferred<Json.Obj> describeContinuousBackups(Call call) {
+        String name = call.describable(call.input().text("TableName"));
+        return call.catalog()
+                .find(name)
+                .map(table -> {
+                    if (table.isEmpty())
+                        throw new ApiException(
+                                ErrorType.TABLE_NOT_FOUND, "Table not found: " + name);
+                    return new Json.Obj()
+                            .put(
+                                    "ContinuousBackupsDescription",
+                                    new Json.Obj()
+                                            .put("ContinuousBackupsStatus", "ENABLED")
+                                            .put(
+                                                    "PointInTimeRecoveryDescription",
+                                                    new Json.Obj()
+                                                            .put(
+                                                                    "PointInTimeRecoveryStatus",
+                                                                    "DISABLED")));
+                });
+    }
+
+    static Deferred<Json.Obj> updateContinuousBackups(Call call) {
+        return describeContinuousBackups(call)
+                .map(description -> {
+                    if (call.input()
+                            .structure("PointInTimeRecoverySpecification")
+                            .flag("PointInTimeRecoveryEnabled"))
+                        throw ApiException.validation(
+                                "PointInTimeRecoveryEnabled is not supported by Capstan; use `capstan backup`");
+                    return description;
+                });
+    }
+
+    static Deferred<Json.Obj> describeKinesisDestinations(Call call) {
+        return ofTable(call)
+                .map(answer -> answer.put("KinesisDataStreamDestinations", Json.of(List.of())));
+    }
+
+    static Deferred<Json.Obj> describeContributorInsights(Call call) {
+        return ofTable(call).map(answer -> answer.put("ContributorInsightsStatus", "DISABLED"));
+    }
+
+    private static Deferred<Json.Obj> ofTable(Call call) {
+        return TableOperations.find(call, call.describable(call.input().text("TableName")))
+                .map(table -> new Json.Obj().put("TableName", table.name()));
+    }
+}

@@ -1,0 +1,152 @@
+package io.capstan.dynamo.partiql;
+
+import io.capstan.core.shard.KeyRange;
+import io.capstan.dynamo.expression.ItemCondition;
+import io.capstan.dynamo.expression.Operand;
+import io.capstan.dynamo.expression.Operator;
+import io.capstan.dynamo.expression.Path;
+import io.capstan.dynamo.request.KeyCondition;
+import io.capstan.dynamo.table.KeySchema;
+import io.capstan.dynamo.table.SecondaryIndex;
+import io.capstan.dynamo.table.WriteRules;
+import io.capstan.dynamo.value.ApiException;
+import io.capstan.dynamo.value.Item;
+import io.capstan.dynamo.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the keys that a `WHERE` clause selects.
+public final class KeySelection {
+    /// The most partitions that a statement names. More are refused.
+    private static final int MAX_PARTITIONS = 50;
+
+    /// The one item that a condition names, and the rest of the condition.
+    public record OneItem(Item key, List<ItemCondition> rest) {}
+
+    private KeySelection() {}
+
+    /// Empty unless the condition has an equality for every attribute of the key.
+    public static Optional<OneItem> oneItem(ItemCondition where, KeySchema key) {
+        SortedMap<String, Value> values = new TreeMap<>();
+        List<ItemCondition> rest = new ArrayList<>();
+        for (ItemCondition part : where.conjuncts()) {
+            KeySchema.Attribute attribute =
+                    key.attributes().stream()
+                            .filter(each ->
+                                    !values.containsKey(each.name())
+                                            && candidates(part, each).size() == 1)
+                            .findFirst()
+                            .orElse(null);
+            if (attribute == null) rest.add(part);
+            else values.put(attribute.name(), candidates(part, attribute).getFirst());
+        }
+        return values.size() == key.attributes().size()
+                ? Optional.of(new OneItem(new Item(values), rest))
+                : Optional.empty();
+    }
+
+    /// The values of which the attribute must have one for the condition to hold; empty if it does
+    /// not say.
+    private static List<Value> candidates(ItemCondition condition, KeySchema.Attribute attribute) {
+        return switch (condition) {
+            case ItemCondition.Not _ -> List.of();
+            case ItemCondition.All all ->
+                    all.parts().stream()
+                            .map(part -> candidates(part, attribute))
+                            .filter(values -> !values.isEmpty())
+                            .findFirst()
+                            .orElse(List.of());
+            case ItemCondition.Any any -> {
+                List<List<Value>> each =
+                        any.parts().stream().map(part -> candidates(part, attribute)).toList();
+                yield each.contains(List.<Value>of())
+                        ? List.of()
+                        : each.stream().flatMap(List::stream).toList();
+            }
+            case ItemCondition.Comparison comparison -> {
+                if (comparison.operator() != Operator.EQ && comparison.operator() != Operator.IN)
+                    yield List.of();
+                yield constants(comparison, attribute);
+            }
+        };
+    }
+
+    /// What the comparison compares the attribute with; empty if it has another form.
+    private static List<Value> constants(
+            ItemCondition.Comparison comparison, KeySchema.Attribute attribute) {
+        List<Operand> operands = comparison.operands();
+        if (comparison.operator() == Operator.EQ && operands.getFirst() instanceof Operand.Constant)
+            operands = operands.reversed();
+        List<Operand> others = operands.subList(1, operands.size());
+        if (!operands.getFirst().equals(Path.of(attribute.name()))
+                || !others.stream().allMatch(Operand.Constant.class::isInstance)) return List.of();
+        List<Value> values =
+                others.stream().map(each -> ((Operand.Constant) each).value()).toList();
+        if (values.stream().allMatch(value -> value.type() == attribute.type())) return values;
+        throw ApiException.validation(
+                "Key attribute's data type should match its data type in table's schema: Key "
+                        + attribute.name());
+    }
+
+    /// The rows that can satisfy the condition, by ascending partition key. Empty if it names no
+    /// partitions, so that all must be scanned.
+    public static Optional<List<KeyRange>> ranges(
+            ItemCondition where, WriteRules rules, @Nullable SecondaryIndex index) {
+        KeySchema key = index == null ? rules.key() : index.key();
+        List<List<ItemCondition>> partitions = List.of(sortTerm(where, key));
+        for (KeySchema.Attribute attribute : key.partition()) {
+            List<Value.Scalar> values =
+                    candidates(where, attribute).stream()
+                            .map(Value.Scalar.class::cast)
+                            .distinct()
+                            .sorted()
+                            .toList();
+            if (values.isEmpty()) return Optional.empty();
+            if (partitions.size() * values.size() > MAX_PARTITIONS)
+                throw ApiException.validation(
+                        "Too many decomposed read operations for a given query.");
+            partitions =
+                    partitions.stream()
+                            .flatMap(terms ->
+                                    values.stream()
+                                            .map(value ->
+                                                    Stream.concat(
+                                                                    terms.stream(),
+                                                                    Stream.of(
+                                                                            new ItemCondition
+                                                                                    .Comparison(
+                                                                                    Operator.EQ,
+                                                                                    Path.of(
+                                                                                            attribute
+                                                                                                    .name()),
+                                                                                    new Operand
+                                                                                            .Constant(
+                                                                                            value))))
+                                                            .toList()))
+                            .toList();
+        }
+        return Optional.of(
+                partitions.stream()
+                        .flatMap(terms ->
+                                Stream.ofNullable(
+                                        new KeyCondition(new ItemCondition.All(terms), false)
+                                                .range(rules, index)))
+                        .toList());
+    }
+
+    private static List<ItemCondition> sortTerm(ItemCondition where, KeySchema key) {
+        if (key.sort().isEmpty()) return List.of();
+        return where.conjuncts().stream()
+                .filter(part ->
+                        part instanceof ItemCondition.Comparison comparison
+                                && KeyCondition.isIndexable(comparison.operator())
+                                && !constants(comparison, key.sort().getFirst()).isEmpty())
+                .limit(1)
+                .toList();
+    }
+}

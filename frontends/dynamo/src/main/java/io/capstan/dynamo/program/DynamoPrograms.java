@@ -1,0 +1,36 @@
+package io.capstan.dynamo.program;
+
+import io.capstan.core.program.ShardPrograms;
+
+/// The kinds of the gateway's programs. They are stored in logs, and never reused.
+public final class DynamoPrograms {
+    static final int WRITE = 16;
+    static final int READ = 17;
+    static final int INSTALL = 18;
+    static final int RETIRE = 19;
+    static final int FILL = 20;
+    static final int NUMBER_PENDING = 21;
+    static final int READ_QUEUE = 22;
+    static final int APPLY_CHANGES = 23;
+    static final int TRIM_QUEUE = 24;
+    static final int READ_STREAM = 25;
+    static final int EXPIRE = 26;
+
+    private DynamoPrograms() {}
+
+    public static ShardPrograms register(ShardPrograms programs) {
+        return programs.with(WRITE, SlotCall.program(WriteProgram::write))
+                .with(NUMBER_PENDING, SlotCall.program(WriteProgram::numberPending))
+                .with(READ, new ReadProgram())
+                .with(INSTALL, RulePrograms::install)
+                .with(RETIRE, SlotCall.program((slot, _, _) -> RulePrograms.retire(slot)))
+                .with(FILL, SlotCall.program(RulePrograms::fill))
+                .with(READ_QUEUE, SlotCall.program((slot, _, out) -> QueuePrograms.read(slot, out)))
+                .with(
+                        APPLY_CHANGES,
+                        SlotCall.program((slot, in, _) -> QueuePrograms.apply(slot, in)))
+                .with(TRIM_QUEUE, SlotCall.program((slot, in, _) -> QueuePrograms.trim(slot, in)))
+                .with(READ_STREAM, SlotCall.program(StreamProgram::read))
+                .with(EXPIRE, SlotCall.program((slot, in, _) -> ExpiryProgram.expire(slot, in)));
+    }
+}

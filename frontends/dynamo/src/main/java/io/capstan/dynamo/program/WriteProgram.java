@@ -1,0 +1,91 @@
+package io.capstan.dynamo.program;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.dynamo.table.RowKind;
+import io.capstan.dynamo.table.WriteRules;
+import io.capstan.dynamo.value.ApiException;
+import io.capstan.dynamo.value.Item;
+import io.capstan.dynamo.value.ValueCodec;
+import java.util.List;
+
+/// Evaluates a write of one item when its entry is applied. So concurrent updates of an item never
+/// conflict.
+public final class WriteProgram {
+    /// The most pending changes that one entry numbers if it is not told which. The others need
+    /// further entries.
+    private static final int PENDING_ROWS = 32;
+
+    private WriteProgram() {}
+
+    /// The images that the caller needs: before and after a write, and the item that failed the
+    /// condition.
+    public record Images(boolean before, boolean after, boolean failed) {
+        public static final Images NONE = new Images(false, false, false);
+    }
+
+    public static SlotCall<WriteResult> call(
+            WriteRules rules, Bytes rowKey, ItemWrite write, Images images) {
+        WireWriter out =
+                SlotCall.arguments(rules)
+                        .bytes(rowKey)
+                        .bool(images.before())
+                        .bool(images.after())
+                        .bool(images.failed());
+        return SlotCall.command(DynamoPrograms.WRITE, rowKey, write.write(out), WriteResult::read);
+    }
+
+    static void write(Slot slot, WireReader in, WireWriter out) {
+        Bytes rowKey = in.bytes();
+        Images images = new Images(in.bool(), in.bool(), in.bool());
+        result(slot, rowKey, ItemWrite.read(in), images).write(out);
+    }
+
+    private static WriteResult result(Slot slot, Bytes rowKey, ItemWrite write, Images images) {
+        Item before = slot.itemToChange(rowKey);
+        if (!write.isAllowed(before))
+            return new WriteResult.ConditionFailed(images.failed() ? before : null);
+        Item after;
+        try {
+            after = write.result(before, slot.rules);
+        } catch (ApiException e) {
+            return new WriteResult.Invalid(e.text());
+        }
+        ItemChange change = new ItemChange(slot.rules, rowKey, before, after);
+        slot.write(change, false);
+        return new WriteResult.Applied(
+                images.before() ? before : null,
+                images.after() ? after : null,
+                change.units(),
+                slot.hasQueued(),
+                slot.collectionBytes(rowKey));
+    }
+
+    /// Numbers the changes that transactions made to these items of the slot; without keys, to
+    /// some. The result has the sizes of the named items' collections.
+    public static SlotCall<List<Long>> numberPending(
+            WriteRules rules, Bytes slot, List<Bytes> rowKeys) {
+        return SlotCall.command(
+                DynamoPrograms.NUMBER_PENDING,
+                slot,
+                ValueCodec.writeList(SlotCall.arguments(rules), rowKeys, WireWriter::bytes),
+                in -> ValueCodec.readList(in, WireReader::varint));
+    }
+
+    static void numberPending(Slot slot, WireReader in, WireWriter out) {
+        List<Bytes> rowKeys = ValueCodec.readList(in, WireReader::bytes);
+        rowKeys.forEach(slot::itemToChange);
+        if (rowKeys.isEmpty()) numberSomePending(slot);
+        ValueCodec.writeList(out, rowKeys, (_, key) -> out.varint(slot.collectionBytes(key)));
+    }
+
+    /// Returns whether there were any.
+    static boolean numberSomePending(Slot slot) {
+        List<Row> pending =
+                slot.page(RowKind.PENDING_CHANGE.range(slot.prefix), PENDING_ROWS, 1 << 20);
+        for (Row row : pending) slot.itemToChange(RowKind.ITEM.forItem(row.key()));
+        return !pending.isEmpty();
+    }
+}

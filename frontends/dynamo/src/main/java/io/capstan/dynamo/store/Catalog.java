@@ -1,0 +1,231 @@
+package io.capstan.dynamo.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.wire.WireReader;
+import io.capstan.dynamo.table.RowKeys;
+import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.value.ErrorType;
+import io.capstan.serving.GatewayNode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/// The definitions of all tables, by name in the Capstan table `dynamodb-tables`, and this node's
+/// cache of them.
+///
+/// The cache may be old. That is safe, because slots know their own rules and refuse calls for
+/// another incarnation or an unknown index, and because a request that is rejected on the grounds
+/// of a cached definition is tried again with a new one.
+public final class Catalog {
+    private static final String TABLE = "dynamodb-tables";
+
+    /// How often, and how long apart, a request is repeated if its table exists but cannot be
+    /// reached by its id yet. Then it is refused.
+    private static final int MAX_LAGS = 40;
+
+    private static final Duration LAG_PAUSE = Duration.ofMillis(50);
+
+    /// The most cached tables. Then the cache is emptied.
+    private static final int MAX_CACHED = 10_000;
+
+    private final GatewayNode node;
+    private final Storage storage;
+    private final Map<String, Table> cached = new LinkedHashMap<>();
+
+    public Catalog(GatewayNode node) {
+        this.node = node;
+        this.storage = new Storage(node.cluster(), node.loop());
+    }
+
+    /// One of the gateway's own tables, which is created when it is first needed.
+    Deferred<TableEntry> ownTable(String name, SortedMap<String, String> options) {
+        return node.view()
+                .table(name)
+                .map(Deferred::of)
+                .orElseGet(() -> ensureTable(name, options));
+    }
+
+    Deferred<TableEntry> ensureTable(String name, SortedMap<String, String> options) {
+        Deferred<TableEntry> entry = new Deferred<>();
+        node.cluster()
+                .ensureTable(
+                        name,
+                        options,
+                        entry::complete,
+                        failure -> entry.fail(Storage.error(failure)));
+        return entry;
+    }
+
+    private Deferred<TableId> id() {
+        Optional<TableEntry> known = node.view().table(TABLE);
+        if (known.isPresent()) return Deferred.of(known.get().id());
+        SortedMap<String, String> options = new TreeMap<>();
+        options.put("partitioning", "range");
+        options.put("shards", "1");
+        return ensureTable(TABLE, options)
+                .map(TableEntry::id)
+                .recover(failure -> {
+                    throw Storage.unavailable(failure.text());
+                });
+    }
+
+    boolean exists() {
+        return node.view().table(TABLE).isPresent();
+    }
+
+    public Deferred<Optional<TableDefinition>> find(String name) {
+        return id().then(id -> storage.get(id, Storage.LATEST, Bytes.utf8(name)))
+                .map(Catalog::definitionIn);
+    }
+
+    private static Optional<TableDefinition> definitionIn(Optional<Row> row) {
+        return row.map(found -> TableDefinition.decode(found.value()));
+    }
+
+    /// The latest entry, which this node's view may not have yet.
+    public Deferred<Optional<TableEntry>> entryOf(String name) {
+        return storage.get(
+                        TableId.SYSTEM,
+                        Storage.LATEST,
+                        CatalogKeys.table(TableDefinition.storageName(name)))
+                .map(row ->
+                        row.map(found ->
+                                TableEntryCodec.INSTANCE.read(new WireReader(found.value()))));
+    }
+
+    /// Shows the visitor the definitions with names after this one, in order, until it returns
+    /// false.
+    public Deferred<Deferred.Done> visit(
+            String after, boolean isConsistent, Predicate<TableDefinition> visitor) {
+        List<Consistency> levels = isConsistent ? Storage.LATEST : List.of(Consistency.EVENTUAL);
+        Bytes[] position = {Bytes.utf8(after)};
+        return id().then(id ->
+                Deferred.until(() ->
+                        storage.submit(
+                                        id,
+                                        levels,
+                                        new Query.Scan(
+                                                RowKeys.after(position[0]),
+                                                Bytes.EMPTY,
+                                                128,
+                                                Bytes.EMPTY))
+                                .map(result -> {
+                                    Result.Rows page = (Result.Rows) result;
+                                    for (Row row : page.rows())
+                                        if (!visitor.test(TableDefinition.decode(row.value())))
+                                            return true;
+                                    position[0] = page.continuation();
+                                    return position[0].isEmpty();
+                                })));
+    }
+
+    /// Replaces a definition atomically; empty stands for none. `change` may run several times, and
+    /// may throw.
+    public Deferred<Optional<TableDefinition>> change(
+            String name, UnaryOperator<Optional<TableDefinition>> change) {
+        Bytes key = Bytes.utf8(name);
+        return id().then(id ->
+                storage.get(id, Storage.LATEST, key)
+                        .then(row -> {
+                            Optional<TableDefinition> before = definitionIn(row);
+                            Optional<TableDefinition> after = change.apply(before);
+                            if (after.equals(before)) return Deferred.of(after);
+                            Mutation write =
+                                    after.isPresent()
+                                            ? new Mutation.Put(key, after.get().encode())
+                                            : new Mutation.Delete(key);
+                            return storage.replace(id, row, write)
+                                    .then(isWritten -> {
+                                        cached.remove(name);
+                                        return isWritten
+                                                ? Deferred.of(after)
+                                                : change(name, change);
+                                    });
+                        }));
+    }
+
+    /// Reads the table anew. Only an active one is found.
+    public Deferred<Table> load(String name) {
+        cached.remove(name);
+        return find(name)
+                .then(found -> {
+                    TableDefinition definition =
+                            found.filter(each -> each.state() == TableDefinition.State.ACTIVE)
+                                    .orElseThrow(Storage::notFound);
+                    return entryOf(name)
+                            .map(entry -> {
+                                Table table =
+                                        new Table(definition, entry.orElseThrow(Storage::notFound));
+                                if (cached.size() == MAX_CACHED) cached.clear();
+                                cached.put(name, table);
+                                return table;
+                            });
+                });
+    }
+
+    public void forget(String name) {
+        cached.remove(name);
+    }
+
+    /// Only slots can tell an old incarnation, so a table without them must agree with the view.
+    private Deferred<Table> open(String name) {
+        Table table = cached.get(name);
+        TableEntry entry =
+                table == null ? null : node.view().table(table.entry().name()).orElse(null);
+        if (table == null || entry == null || !entry.id().equals(table.entry().id()))
+            return load(name);
+        return Deferred.of(new Table(table.definition(), entry));
+    }
+
+    /// Runs an operation with these tables, in their order. If it is rejected it must have had no
+    /// effect, since it may run again.
+    public <T> Deferred<T> with(List<String> names, Function<List<Table>, Deferred<T>> operation) {
+        Deferred<List<Table>> opened =
+                names.size() == 1
+                        ? open(names.getFirst()).map(List::of)
+                        : Deferred.all(names, this::open);
+        return opened.then(tables -> attempt(tables, operation, 0));
+    }
+
+    private <T> Deferred<T> attempt(
+            List<Table> tables, Function<List<Table>, Deferred<T>> operation, int lags) {
+        return Deferred.from(() -> operation.apply(tables))
+                .recover(error -> {
+                    if (!error.mayDependOnDefinition()) throw error;
+                    return Deferred.all(tables, table -> load(table.name()))
+                            .then(latest -> {
+                                boolean isSame =
+                                        latest.stream()
+                                                .map(Table::definition)
+                                                .toList()
+                                                .equals(
+                                                        tables.stream()
+                                                                .map(Table::definition)
+                                                                .toList());
+                                if (isSame && error.type() != ErrorType.RESOURCE_NOT_FOUND)
+                                    throw error;
+                                if (lags == MAX_LAGS)
+                                    throw Storage.unavailable(
+                                            "this node cannot reach the table yet");
+                                return (isSame ? storage.pause(LAG_PAUSE) : Deferred.done())
+                                        .then(_ -> attempt(latest, operation, lags + 1));
+                            });
+                });
+    }
+}

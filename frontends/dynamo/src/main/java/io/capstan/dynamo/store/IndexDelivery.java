@@ -1,0 +1,89 @@
+package io.capstan.dynamo.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.TableId;
+import io.capstan.core.program.Partitions;
+import io.capstan.dynamo.program.QueuePrograms;
+import io.capstan.dynamo.table.WriteRules;
+import io.capstan.serving.GatewayNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Moves queued changes into global indexes, as [QueuePrograms] describes. This node works on a
+/// slot with one round at a time, so concurrent writes share rounds.
+public final class IndexDelivery {
+    /// How long an answer waits for the indexes to follow its write. Then it leaves without them.
+    static final Duration MAX_WAIT = Duration.ofSeconds(1);
+
+    /// The most callers that wait for a slot's next round. Others do not wait.
+    private static final int MAX_WAITERS = 10_000;
+
+    private record Source(TableId table, Bytes slot) {}
+
+    private final Storage storage;
+
+    /// For each slot with a round under way, those who wait for the next.
+    private final Map<Source, List<Deferred<Deferred.Done>>> waiting = new LinkedHashMap<>();
+
+    public IndexDelivery(GatewayNode node) {
+        this.storage = new Storage(node.cluster(), node.loop());
+    }
+
+    /// Ends when the indexes have all changes that the slot had queued before this call.
+    Deferred<Deferred.Done> drain(Table table, Bytes slot) {
+        Source source = new Source(table.entry().id(), slot.compact());
+        Deferred<Deferred.Done> drained = new Deferred<>();
+        List<Deferred<Deferred.Done>> next = waiting.get(source);
+        if (next == null) run(table, source, List.of(drained));
+        else if (next.size() < MAX_WAITERS) next.add(drained);
+        else drained.fail(Storage.unavailable("the indexes lag behind"));
+        return drained;
+    }
+
+    Deferred<Deferred.Done> follow(Table table, Bytes rowKey) {
+        return storage.bestEffort(
+                drain(table, Partitions.prefixOf(rowKey)), MAX_WAIT, Deferred.Done.DONE);
+    }
+
+    private void run(Table table, Source source, List<Deferred<Deferred.Done>> waiters) {
+        List<Deferred<Deferred.Done>> next = new ArrayList<>();
+        waiting.put(source, next);
+        Runnable proceed =
+                () -> {
+                    if (next.isEmpty()) waiting.remove(source);
+                    else run(table, source, next);
+                };
+        Deferred.until(() -> deliverPage(table, source.slot(), waiters))
+                .whenDone(
+                        _ -> proceed.run(),
+                        failure -> {
+                            proceed.run();
+                            waiters.forEach(each -> each.fail(failure));
+                        });
+    }
+
+    private Deferred<Boolean> deliverPage(
+            Table table, Bytes slot, List<Deferred<Deferred.Done>> waiters) {
+        WriteRules rules = table.rules();
+        return storage.call(table, QueuePrograms.read(rules, slot))
+                .then(page ->
+                        Deferred.all(
+                                        QueuePrograms.apply(rules, slot, page.changes()),
+                                        call -> storage.call(table, call))
+                                .then(_ -> {
+                                    if (page.isComplete())
+                                        waiters.forEach(each -> each.complete(Deferred.Done.DONE));
+                                    if (page.changes().isEmpty()) return Deferred.of(true);
+                                    return storage.call(
+                                                    table,
+                                                    QueuePrograms.trim(
+                                                            rules,
+                                                            slot,
+                                                            page.changes().getLast().number()))
+                                            .map(_ -> page.isComplete());
+                                }));
+    }
+}

@@ -1,0 +1,104 @@
+package io.capstan.dynamo.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.dynamo.program.ReadProgram;
+import io.capstan.dynamo.table.RowKeys;
+import io.capstan.dynamo.table.SecondaryIndex;
+import io.capstan.dynamo.table.WriteRules;
+import io.capstan.dynamo.value.Item;
+import io.capstan.dynamo.value.ValueCodec;
+import io.capstan.serving.json.Json;
+import java.time.Duration;
+import java.util.LongSummaryStatistics;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Counts the items and bytes of a table and its indexes for `DescribeTable`. Like DynamoDB, it
+/// does so about every six hours.
+public final class ItemCounts {
+    /// The setting with the counts: `Items` and `Bytes` by index id, with 0 for the table, and the
+    /// `Millis` when they were taken.
+    public static final String SETTING = "Counts";
+
+    private static final Duration PERIOD = Duration.ofHours(6);
+    private static final int PAGE_BYTES = 256 << 10;
+
+    private final Catalog catalog;
+    private final Items items;
+    private boolean isCounting;
+
+    ItemCounts(Catalog catalog, Items items) {
+        this.catalog = catalog;
+        this.items = items;
+    }
+
+    /// Counts one table at a time.
+    void refreshIfDue(Table table) {
+        long now = items.storage().loop().wallMillis();
+        long last =
+                table.definition().settings().get(SETTING) instanceof Json.Obj counts
+                                && counts.get("Millis") instanceof Json.Num(String millis)
+                        ? Long.parseLong(millis)
+                        : table.definition().createdMillis();
+        if (isCounting || now - last < PERIOD.toMillis()) return;
+        isCounting = true;
+        count(table)
+                .then(counts ->
+                        catalog.change(
+                                table.name(),
+                                found ->
+                                        found.map(each ->
+                                                each.rules().incarnation()
+                                                                == table.rules().incarnation()
+                                                        ? each.withSetting(
+                                                                SETTING, counts.put("Millis", now))
+                                                        : each)))
+                .whenDone(_ -> isCounting = false, _ -> isCounting = false);
+    }
+
+    private Deferred<Json.Obj> count(Table table) {
+        WriteRules rules = table.rules();
+        SortedMap<Integer, LongSummaryStatistics> sizes = new TreeMap<>();
+        KeyRange all = RowKeys.segment(rules.slots(), 0, 0, 1);
+        Bytes[] from = {all.from()};
+        return Deferred.until(() ->
+                        items.page(
+                                        table,
+                                        new ReadProgram.Range(
+                                                0,
+                                                from[0],
+                                                all.until(),
+                                                false,
+                                                ReadProgram.Range.MAX_ROWS,
+                                                PAGE_BYTES),
+                                        false)
+                                .map(page -> {
+                                    for (Bytes row : page.rows()) {
+                                        Item item = ValueCodec.decode(row);
+                                        sizes.computeIfAbsent(0, _ -> new LongSummaryStatistics())
+                                                .accept(item.itemSize());
+                                        for (SecondaryIndex index : rules.indexes())
+                                            if (index.key().fits(item))
+                                                sizes.computeIfAbsent(
+                                                                index.id(),
+                                                                _ -> new LongSummaryStatistics())
+                                                        .accept(
+                                                                index.project(item, rules.key())
+                                                                        .itemSize());
+                                    }
+                                    from[0] = page.rest();
+                                    return page.rest().isEmpty();
+                                }))
+                .map(_ -> {
+                    Json.Obj counts = new Json.Obj();
+                    sizes.forEach((id, size) ->
+                            counts.put(
+                                    id.toString(),
+                                    new Json.Obj()
+                                            .put("Items", size.getCount())
+                                            .put("Bytes", size.getSum())));
+                    return counts;
+                });
+    }
+}

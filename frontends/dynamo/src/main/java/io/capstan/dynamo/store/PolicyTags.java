@@ -1,0 +1,55 @@
+package io.capstan.dynamo.store;
+
+import io.capstan.dynamo.table.Slots;
+import io.capstan.dynamo.value.ApiException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The tags that choose how Capstan stores a new table: `capstan:slots`, and `capstan:OPTION` for
+/// any option of `capstan table create`.
+public final class PolicyTags {
+    private static final String PREFIX = "capstan:";
+    private static final String SLOTS = "slots";
+    private static final int DEFAULT_SHARDS = 4;
+
+    /// Options whose other values would lose rows, or break their order.
+    private static final List<String> FIXED = List.of("partitioning", "ttl", "durability", "type");
+
+    private PolicyTags() {}
+
+    public static Slots slots(SortedMap<String, String> tags) {
+        String count = tags.get(PREFIX + SLOTS);
+        if (count == null) return Slots.DEFAULT;
+        for (int bits = 0; bits <= Slots.MAX_BITS; bits++)
+            if (count.equals(Integer.toString(1 << bits))) return new Slots(bits);
+        throw ApiException.invalidParameter(
+                "The tag capstan:slots must be a power of two from 1 to " + (1 << Slots.MAX_BITS));
+    }
+
+    /// The tags with the prefix, without it.
+    public static SortedMap<String, String> among(SortedMap<String, String> tags) {
+        SortedMap<String, String> options = new TreeMap<>();
+        tags.forEach((key, value) -> {
+            if (key.startsWith(PREFIX)) options.put(key.substring(PREFIX.length()), value);
+        });
+        return options;
+    }
+
+    public static SortedMap<String, String> options(SortedMap<String, String> tags) {
+        SortedMap<String, String> options = among(tags);
+        options.remove(SLOTS);
+        for (String option : FIXED)
+            if (options.containsKey(option))
+                throw ApiException.unsupported("The tag " + PREFIX + option);
+        if (!options.getOrDefault("conflict", "lww").equals("lww"))
+            throw ApiException.unsupported("A capstan:conflict other than lww");
+        if (options.getOrDefault("replication", "raft").equals("raft")
+                && !options.containsKey("floor"))
+            options.putIfAbsent("consistency", "read_your_writes");
+        options.putIfAbsent(
+                "shards", Integer.toString(Math.min(DEFAULT_SHARDS, slots(tags).count())));
+        options.put("partitioning", "prefix");
+        return options;
+    }
+}

@@ -1,0 +1,163 @@
+package io.capstan.dynamo.store;
+
+import io.capstan.client.ClientRequest;
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.dynamo.program.SlotCall;
+import io.capstan.dynamo.value.ApiException;
+import io.capstan.dynamo.value.ErrorType;
+import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.GatewayLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Sends requests to the cluster, and turns outcomes that are not done into errors of the API. Only
+/// an unknown write becomes status 500.
+public record Storage(Cluster cluster, GatewayLoop loop) {
+    static final List<Consistency> LATEST = List.of(Consistency.LINEARIZABLE);
+
+    Deferred<Result> submit(TableId table, List<Consistency> levels, Operation operation) {
+        Deferred<Result> result = new Deferred<>();
+        cluster.submit(
+                new ClientRequest(
+                        table,
+                        ShardId.NONE,
+                        levels,
+                        operation,
+                        TraceContext.NONE,
+                        Cluster.DEADLINE),
+                outcome -> {
+                    if (outcome instanceof Outcome.Done done) result.complete(done.result());
+                    else if (outcome instanceof Outcome.Unknown unknown
+                            && operation instanceof Query)
+                        result.fail(unavailable(unknown.reason()));
+                    else result.fail(error(outcome));
+                });
+        return result;
+    }
+
+    Deferred<Optional<Row>> get(TableId table, List<Consistency> levels, Bytes key) {
+        return submit(table, levels, Requests.get(key))
+                .map(result -> ((Result.Rows) result).rows().stream().findFirst());
+    }
+
+    /// Writes if the key still has this row, and tells whether it had.
+    Deferred<Boolean> replace(TableId table, Optional<Row> expected, Mutation write) {
+        Condition unchanged =
+                expected.isPresent()
+                        ? new Condition.ValueIs(write.key(), expected.get().value())
+                        : new Condition.Absent(write.key());
+        return submit(table, LATEST, Requests.operation(List.of(unchanged), List.of(write)))
+                .map(result -> !(result instanceof Result.ConditionFailed));
+    }
+
+    Deferred<Bytes> output(TableId table, List<Consistency> levels, Operation program) {
+        return submit(table, levels, program)
+                .map(result -> {
+                    if (result instanceof Result.ProgramOutput(Bytes output)) return output;
+                    throw error(new Outcome.Unknown("its answer was lost"));
+                });
+    }
+
+    <T> Deferred<Optional<T>> tryCall(Table table, List<Consistency> levels, SlotCall<T> call) {
+        Operation program =
+                call.writes()
+                        ? new Command.Program(Requests.UNNUMBERED, call.call())
+                        : new Query.Program(call.call(), 0);
+        return output(table.entry().id(), levels, program).map(call::result);
+    }
+
+    public <T> Deferred<T> call(Table table, SlotCall<T> call) {
+        return tryCall(table, LATEST, call).map(result -> result.orElseThrow(Storage::notFound));
+    }
+
+    /// A replica that lags may not have the table's rules yet, so only the latest state can say
+    /// that it is gone.
+    <T> Deferred<T> read(Table table, boolean isConsistent, SlotCall<T> call) {
+        return tryCall(table, table.levels(isConsistent), call)
+                .then(result -> result.map(Deferred::of).orElseGet(() -> call(table, call)));
+    }
+
+    Deferred<Deferred.Done> pause(Duration time) {
+        Deferred<Deferred.Done> over = new Deferred<>();
+        loop.schedule(time, () -> over.complete(Deferred.Done.DONE));
+        return over;
+    }
+
+    /// Waits for work that others finish if it fails or takes longer.
+    <T> Deferred<T> bestEffort(Deferred<T> work, Duration limit, T otherwise) {
+        Deferred<T> result = new Deferred<>();
+        Runnable cancel = loop.schedule(limit, () -> result.complete(otherwise));
+        Consumer<T> end =
+                value -> {
+                    cancel.run();
+                    result.complete(value);
+                };
+        work.whenDone(
+                end,
+                failure -> {
+                    reportIfDefect(failure);
+                    end.accept(otherwise);
+                });
+        return result;
+    }
+
+    void reportIfDefect(RuntimeException failure) {
+        if (!(failure instanceof ApiException)) loop.reportDefect(failure);
+    }
+
+    public static ApiException notFound() {
+        return new ApiException(ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found");
+    }
+
+    static ApiException unavailable(String reason) {
+        return new ApiException(
+                ErrorType.SERVICE_UNAVAILABLE, "The request had no effect: " + reason);
+    }
+
+    static ApiException error(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Unknown(String reason) ->
+                    new ApiException(
+                            ErrorType.INTERNAL,
+                            "The request may or may not take effect: " + reason);
+            case Outcome.Refused refused ->
+                    refusal(refused.code(), refused.code() + ": " + refused.message());
+            case Outcome.Redirected _ -> unavailable("the shard has no leader");
+            case Outcome.Done _ -> throw new IllegalArgumentException("no failure: " + outcome);
+        };
+    }
+
+    private static ApiException refusal(ErrorCode code, String message) {
+        if (code == ErrorCode.UNKNOWN_TABLE) return notFound();
+        if (code == ErrorCode.OVERLOADED || code == ErrorCode.RATE_LIMITED)
+            return new ApiException(ErrorType.THROTTLING, message);
+        if (code == ErrorCode.PERMISSION_DENIED)
+            return new ApiException(ErrorType.ACCESS_DENIED, message);
+        if (code == ErrorCode.TRANSACTION_CONFLICT
+                || code == ErrorCode.DEADLOCK
+                || code == ErrorCode.ROW_LOCKED)
+            return new ApiException(
+                    ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
+        boolean isLasting =
+                code.retry() == ErrorCode.Retry.NEVER
+                        || code == ErrorCode.IMPOSSIBLE_POLICY
+                        || code == ErrorCode.NOT_ENOUGH_NODES;
+        return isLasting ? ApiException.validation(message) : unavailable(message);
+    }
+}

@@ -1,0 +1,329 @@
+package io.capstan.dynamo.store;
+
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.program.Partitions;
+import io.capstan.core.program.RangePrograms;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.dynamo.program.QueuePrograms;
+import io.capstan.dynamo.program.RulePrograms;
+import io.capstan.dynamo.table.RowKeys;
+import io.capstan.dynamo.table.SecondaryIndex;
+import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.table.TableDefinition.State;
+import io.capstan.dynamo.value.ErrorType;
+import io.capstan.serving.GatewayNode;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/// Does the work that a table's definition still needs: creates or drops its Capstan table, gives
+/// its slots new rules, fills and deletes indexes.
+///
+/// Every step can be repeated, and several nodes may do it at once. So whichever node finds an
+/// unfinished definition finishes it.
+public final class TableChanges {
+    /// The most slots that are filled at a time.
+    private static final int FILL_LANES = 4;
+
+    private static final Duration RETIRE_WAIT = Duration.ofSeconds(2);
+
+    private final Catalog catalog;
+    private final IndexDelivery delivery;
+    private final Storage storage;
+    private final Storage background;
+    private final Set<String> running = new TreeSet<>();
+
+    public TableChanges(GatewayNode node, Catalog catalog, IndexDelivery delivery) {
+        this.catalog = catalog;
+        this.delivery = delivery;
+        this.storage = new Storage(node.cluster(), node.loop());
+        this.background = new Storage(node.background(), node.loop());
+    }
+
+    /// Does the part that takes only a moment, and starts the rest.
+    public Deferred<Deferred.Done> begin(TableDefinition definition) {
+        if (definition.isSettled()) return Deferred.done();
+        boolean isShort = definition.state() != State.ACTIVE || !definition.isInstalled();
+        return (isShort ? step(definition) : Deferred.of(Optional.of(definition)))
+                .map(next -> {
+                    if (next.filter(each -> !each.isSettled()).isPresent())
+                        finish(definition.name());
+                    return Deferred.Done.DONE;
+                });
+    }
+
+    void finish(String name) {
+        if (!running.add(name)) return;
+        Deferred.until(() ->
+                        catalog.find(name)
+                                .then(found ->
+                                        found.isEmpty() || found.get().isSettled()
+                                                ? Deferred.of(true)
+                                                : step(found.get()).map(_ -> false)))
+                .whenDone(
+                        _ -> running.remove(name),
+                        failure -> {
+                            running.remove(name);
+                            storage.reportIfDefect(failure);
+                        });
+    }
+
+    private Deferred<Optional<TableDefinition>> step(TableDefinition definition) {
+        return switch (definition.state()) {
+            case CREATING -> create(definition);
+            case DELETING -> delete(definition);
+            case ACTIVE ->
+                    catalog.entryOf(definition.name())
+                            .then(entry -> {
+                                Table table =
+                                        new Table(definition, entry.orElseThrow(Storage::notFound));
+                                if (!definition.isInstalled())
+                                    return install(table)
+                                            .then(isOwn -> {
+                                                if (!isOwn) throw Storage.notFound();
+                                                return record(
+                                                        definition,
+                                                        now ->
+                                                                now.with(
+                                                                        now.progress()
+                                                                                .withInstalled(
+                                                                                        definition
+                                                                                                .rules()
+                                                                                                .revision())));
+                                            });
+                                return definition.progress().dropping().isEmpty()
+                                        ? fill(table)
+                                        : dropIndex(
+                                                table, definition.progress().dropping().getFirst());
+                            });
+        };
+    }
+
+    /// A policy that the cluster refuses ends the creation.
+    private Deferred<Optional<TableDefinition>> create(TableDefinition definition) {
+        return catalog.ensureTable(
+                        TableDefinition.storageName(definition.name()),
+                        PolicyTags.options(definition.tags()))
+                .then(_ -> catalog.entryOf(definition.name()))
+                .then(entry ->
+                        activate(
+                                new Table(
+                                        definition,
+                                        entry.orElseThrow(() ->
+                                                Storage.unavailable(
+                                                        "the table is being dropped")))))
+                .recover(error -> {
+                    if (error.type() != ErrorType.VALIDATION) throw error;
+                    return record(definition, now -> now.with(State.DELETING))
+                            .then(now ->
+                                    now.filter(each -> each.state() == State.DELETING)
+                                            .map(this::delete)
+                                            .orElse(Deferred.of(now)))
+                            .map(_ -> {
+                                throw error;
+                            });
+                });
+    }
+
+    /// A slow node may have left rows of a former table under this name. That table is dropped,
+    /// never used.
+    private Deferred<Optional<TableDefinition>> activate(Table table) {
+        TableDefinition definition = table.definition();
+        if (definition.rules().hasDerivedRows()) table.require("An index or a stream");
+        return install(table)
+                .then(isOwn ->
+                        isOwn
+                                ? record(
+                                        definition,
+                                        now ->
+                                                now.with(State.ACTIVE)
+                                                        .with(
+                                                                now.progress()
+                                                                        .withInstalled(
+                                                                                definition
+                                                                                        .rules()
+                                                                                        .revision())))
+                                : dropIfUnchanged(table)
+                                        .then(isDropped ->
+                                                isDropped
+                                                        ? create(definition)
+                                                        : catalog.find(definition.name())));
+    }
+
+    /// False if a slot belongs to another incarnation. The last slot is first, so that two
+    /// incarnations cannot share a table.
+    private Deferred<Boolean> install(Table table) {
+        if (!table.runsPrograms()) return Deferred.of(true);
+        List<Bytes> slots = table.rules().slots().prefixes();
+        return install(table, slots.getLast())
+                .then(isOwn ->
+                        isOwn
+                                ? Deferred.all(
+                                                slots.subList(0, slots.size() - 1),
+                                                slot -> install(table, slot))
+                                        .map(results -> !results.contains(false))
+                                : Deferred.of(false));
+    }
+
+    private Deferred<Boolean> install(Table table, Bytes slot) {
+        return storage.tryCall(table, Storage.LATEST, RulePrograms.install(table.rules(), slot))
+                .then(isInstalled ->
+                        isInstalled.orElse(true)
+                                ? Deferred.of(isInstalled.isPresent())
+                                : install(table, slot));
+    }
+
+    private Deferred<Optional<TableDefinition>> delete(TableDefinition definition) {
+        return catalog.entryOf(definition.name())
+                .then(entry ->
+                        entry.map(found -> new Table(definition, found))
+                                .map(table -> retire(table).then(_ -> dropIfUnchanged(table)))
+                                .orElse(Deferred.of(true)))
+                .then(_ ->
+                        catalog.change(
+                                definition.name(),
+                                now -> now.filter(each -> !isSameStage(each, definition))));
+    }
+
+    /// A table whose shards have no quorum must be deletable too.
+    private Deferred<?> retire(Table table) {
+        if (!table.runsPrograms()) return Deferred.done();
+        return storage.bestEffort(
+                Deferred.all(
+                        table.rules().slots().prefixes(),
+                        slot ->
+                                storage.tryCall(
+                                        table,
+                                        Storage.LATEST,
+                                        RulePrograms.retire(table.rules(), slot))),
+                RETIRE_WAIT,
+                List.of());
+    }
+
+    /// The definition is read after the entry was, so the entry cannot be that of a later table
+    /// with this name.
+    private Deferred<Boolean> dropIfUnchanged(Table table) {
+        return catalog.find(table.name())
+                .then(now -> {
+                    if (now.isEmpty() || !isSameStage(now.get(), table.definition()))
+                        return Deferred.of(false);
+                    Deferred<Boolean> dropped = new Deferred<>();
+                    storage.cluster()
+                            .dropTable(
+                                    table.entry(),
+                                    outcome -> {
+                                        if (outcome instanceof Outcome.Done
+                                                || (outcome instanceof Outcome.Refused refused
+                                                        && refused.code()
+                                                                == ErrorCode.UNKNOWN_TABLE))
+                                            dropped.complete(true);
+                                        else dropped.fail(Storage.error(outcome));
+                                    });
+                    return dropped;
+                });
+    }
+
+    private Deferred<Optional<TableDefinition>> fill(Table table) {
+        TableDefinition.Progress progress = table.definition().progress();
+        Iterator<Bytes> slots = table.rules().slots().prefixes().iterator();
+        return Deferred.all(
+                        Collections.nCopies(FILL_LANES, slots),
+                        rest ->
+                                Deferred.until(() ->
+                                        rest.hasNext()
+                                                ? fill(table, rest.next()).map(_ -> false)
+                                                : Deferred.of(true)))
+                .then(_ ->
+                        record(
+                                table.definition(),
+                                now ->
+                                        now.progress().fillRevision() == progress.fillRevision()
+                                                ? now.with(now.progress().withFill(0, 0))
+                                                : now));
+    }
+
+    private Deferred<Deferred.Done> fill(Table table, Bytes slot) {
+        TableDefinition.Progress progress = table.definition().progress();
+        return Deferred.until(() ->
+                background
+                        .call(
+                                table,
+                                RulePrograms.fill(
+                                        table.rules(),
+                                        slot,
+                                        progress.fillRevision(),
+                                        progress.fillingIndex()))
+                        .then(isFilled ->
+                                progress.fillingIndex() == 0
+                                        ? Deferred.of(isFilled)
+                                        : delivery.drain(table, slot).map(_ -> isFilled)));
+    }
+
+    private Deferred<Optional<TableDefinition>> dropIndex(Table table, SecondaryIndex index) {
+        return Deferred.all(
+                        table.rules().slots().prefixes(),
+                        slot -> {
+                            Bytes entries = slot.concat(RowKeys.space(index.id()));
+                            return deleteRange(table, new KeyRange(entries, entries.prefixEnd()));
+                        })
+                .then(_ ->
+                        record(
+                                table.definition(),
+                                now ->
+                                        now.with(
+                                                now.progress()
+                                                        .withDropping(
+                                                                now.progress().dropping().stream()
+                                                                        .filter(each ->
+                                                                                each.id()
+                                                                                        != index
+                                                                                                .id())
+                                                                        .toList()))));
+    }
+
+    /// The read before it checks the incarnation, which a deletion of a range does not know.
+    private Deferred<Deferred.Done> deleteRange(Table table, KeyRange range) {
+        KeyRange[] rest = {range};
+        return background
+                .call(table, QueuePrograms.read(table.rules(), Partitions.prefixOf(range.from())))
+                .then(_ ->
+                        Deferred.until(() ->
+                                background
+                                        .output(
+                                                table.entry().id(),
+                                                Storage.LATEST,
+                                                new Command.Program(
+                                                        Requests.UNNUMBERED,
+                                                        RangePrograms.delete(rest[0])))
+                                        .map(output -> {
+                                            Optional<KeyRange> left =
+                                                    RangePrograms.Progress.decode(output)
+                                                            .rest(range);
+                                            rest[0] = left.orElse(range);
+                                            return left.isEmpty();
+                                        })));
+    }
+
+    /// Notes a finished step, unless the table has been replaced or has changed its state
+    /// meanwhile.
+    private Deferred<Optional<TableDefinition>> record(
+            TableDefinition definition, UnaryOperator<TableDefinition> change) {
+        return catalog.change(
+                definition.name(),
+                found -> found.map(now -> isSameStage(now, definition) ? change.apply(now) : now));
+    }
+
+    private static boolean isSameStage(TableDefinition one, TableDefinition other) {
+        return one.rules().incarnation() == other.rules().incarnation()
+                && one.state() == other.state();
+    }
+}

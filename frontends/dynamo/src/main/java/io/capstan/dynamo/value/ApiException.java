@@ -1,0 +1,69 @@
+package io.capstan.dynamo.value;
+
+import io.capstan.serving.json.Json;
+
+/// An error that the client is to see. Unless its type is [ErrorType#INTERNAL], the write that it
+/// answers had no effect.
+public final class ApiException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final ErrorType type;
+    private final String text;
+    private final transient Json.Obj details = new Json.Obj();
+
+    public ApiException(ErrorType type, String text) {
+        super(text, null, false, false);
+        this.type = type;
+        this.text = text;
+    }
+
+    public static ApiException validation(String text) {
+        return new ApiException(ErrorType.VALIDATION, text);
+    }
+
+    public static ApiException invalidParameter(String text) {
+        return validation("One or more parameter values were invalid: " + text);
+    }
+
+    public static ApiException nestedTooDeeply() {
+        return validation(
+                "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit");
+    }
+
+    /// Refuses a feature of DynamoDB that Capstan does not have.
+    public static ApiException unsupported(String feature) {
+        return validation(feature + " is not supported by Capstan");
+    }
+
+    public ErrorType type() {
+        return type;
+    }
+
+    public String text() {
+        return text;
+    }
+
+    /// Whether a newer definition of the table might let the request pass.
+    public boolean mayDependOnDefinition() {
+        return type == ErrorType.VALIDATION
+                || type == ErrorType.RESOURCE_NOT_FOUND
+                || (type == ErrorType.TRANSACTION_CANCELED && text.contains("ValidationError"));
+    }
+
+    /// Further members of the error's body.
+    public Json.Obj details() {
+        return details;
+    }
+
+    public ApiException with(String member, Json value) {
+        details.put(member, value);
+        return this;
+    }
+
+    public Json.Obj body() {
+        Json.Obj body = new Json.Obj().put("__type", type.qualifiedName());
+        body.put(type == ErrorType.TRANSACTION_CANCELED ? "Message" : "message", text);
+        body.members().putAll(details.members());
+        return body;
+    }
+}
