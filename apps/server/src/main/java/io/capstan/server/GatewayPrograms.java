@@ -1,6 +1,7 @@
 package io.capstan.server;
 
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
 
 /// The shard programs of all gateways. Every node has them, whichever ports it opens, because any
@@ -10,6 +11,7 @@ public final class GatewayPrograms {
 
     public static ShardPrograms all() {
         ShardPrograms programs = ShardPrograms.BUILT_IN;
+        programs = DynamoPrograms.register(programs);
         programs = KeyspaceProgram.register(programs);
         return programs;
     }

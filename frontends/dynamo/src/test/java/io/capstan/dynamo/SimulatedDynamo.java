@@ -19,7 +19,8 @@ import java.util.List;
 
 /// A client of gateways on simulated nodes. Its JSON has `'` for `"`, and a backquote for `'`.
 final class SimulatedDynamo {
-    private static final List<String> STREAM_OPERATIONS = List.of("ListStreams", "DescribeStream", "GetShardIterator", "GetRecords");
+    private static final List<String> STREAM_OPERATIONS =
+            List.of("ListStreams", "DescribeStream", "GetShardIterator", "GetRecords");
 
     final GatewayCluster cluster;
 
@@ -27,8 +28,14 @@ final class SimulatedDynamo {
     int place = 1;
 
     SimulatedDynamo(int nodes) {
-        cluster = new GatewayCluster(nodes, GatewayKind.DYNAMODB, DynamoGateway::new,
-                world -> world.runShardProgramsWith(DynamoPrograms.register(ShardPrograms.BUILT_IN)));
+        cluster =
+                new GatewayCluster(
+                        nodes,
+                        GatewayKind.DYNAMODB,
+                        DynamoGateway::new,
+                        world ->
+                                world.runShardProgramsWith(
+                                        DynamoPrograms.register(ShardPrograms.BUILT_IN)));
     }
 
     static Json json(String text) {
@@ -40,13 +47,22 @@ final class SimulatedDynamo {
     }
 
     HttpCall start(String operation, String request) {
-        String service = STREAM_OPERATIONS.contains(operation) ? "DynamoDBStreams_20120810." : "DynamoDB_20120810.";
-        return cluster.gateways().post(place, "/", List.of(new Header("x-amz-target", service + operation)), Bytes.utf8(quoted(request)));
+        String service =
+                STREAM_OPERATIONS.contains(operation)
+                        ? "DynamoDBStreams_20120810."
+                        : "DynamoDB_20120810.";
+        return cluster.gateways()
+                .post(
+                        place,
+                        "/",
+                        List.of(new Header("x-amz-target", service + operation)),
+                        Bytes.utf8(quoted(request)));
     }
 
     /// The answer, or the error.
     Input send(String operation, String request) {
-        return new Input((Json.Obj) JsonText.parse(cluster.await(start(operation, request)).body()));
+        return new Input(
+                (Json.Obj) JsonText.parse(cluster.await(start(operation, request)).body()));
     }
 
     Input call(String operation, String request) {
@@ -58,17 +74,37 @@ final class SimulatedDynamo {
     /// The error's type, a space and its message.
     String error(String operation, String request) {
         Input answer = send(operation, request);
-        return answer.text("__type", "#no error").split("#", 2)[1] + " " + answer.text("message", answer.text("Message", ""));
+        return answer.text("__type", "#no error").split("#", 2)[1]
+                + " "
+                + answer.text("message", answer.text("Message", ""));
     }
 
     /// A table with the string `p` and the number `s` as its key; `more` are further parameters.
     void create(String table, String moreAttributes, String more) {
-        call("CreateTable", "{'TableName':'" + table + "','BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'p','KeyType':'HASH'},{'AttributeName':'s','KeyType':'RANGE'}],"
-                + "'AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'},{'AttributeName':'s','AttributeType':'N'}" + moreAttributes + "]" + more + "}");
+        call(
+                "CreateTable",
+                "{'TableName':'"
+                        + table
+                        + "','BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'p','KeyType':'HASH'},{'AttributeName':'s','KeyType':'RANGE'}],"
+                        + "'AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'},{'AttributeName':'s','AttributeType':'N'}"
+                        + moreAttributes
+                        + "]"
+                        + more
+                        + "}");
     }
 
     void put(String table, String partition, long sort, String more) {
-        call("PutItem", "{'TableName':'" + table + "','Item':{'p':{'S':'" + partition + "'},'s':{'N':'" + sort + "'}" + more + "}}");
+        call(
+                "PutItem",
+                "{'TableName':'"
+                        + table
+                        + "','Item':{'p':{'S':'"
+                        + partition
+                        + "'},'s':{'N':'"
+                        + sort
+                        + "'}"
+                        + more
+                        + "}}");
     }
 
     /// The pages of a query or scan with these parameters.

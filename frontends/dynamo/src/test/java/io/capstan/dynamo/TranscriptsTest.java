@@ -31,7 +31,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class TranscriptsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"tables", "items", "updates", "conditions", "queries", "transactions", "statements", "policies"})
+    @ValueSource(
+            strings = {
+                "tables",
+                "items",
+                "updates",
+                "conditions",
+                "queries",
+                "transactions",
+                "statements",
+                "policies"
+            })
     void everyAnswerIsAsRecorded(String transcript) throws IOException {
         SimulatedDynamo dynamo = new SimulatedDynamo(transcript.equals("policies") ? 3 : 1);
         List<String> lines = lines(transcript);
@@ -41,17 +51,26 @@ class TranscriptsTest {
         for (int i = 0; i < lines.size(); i++) {
             String[] line = (lines.get(i) + " ").split(" ", 2);
             boolean expectsError = i + 1 < lines.size() && lines.get(i + 1).startsWith("!");
-            boolean holds = switch (line[0]) {
-                case "=" -> SimulatedDynamo.json("{" + line[1] + "}").equals(answer.json());
-                case "~" -> includes(answer.json(), SimulatedDynamo.json("{" + line[1] + "}"));
-                case "!" -> isError(answer, line[1].strip());
-                default -> {
-                    request = lines.get(i);
-                    answer = dynamo.send(line[0], "{" + line[1] + "}");
-                    yield expectsError || !answer.has("__type");
-                }
-            };
-            if (!holds) faults.add(request + "\n  wanted " + lines.get(i) + "\n  got " + SimulatedDynamo.text(answer.json()) + "\n");
+            boolean holds =
+                    switch (line[0]) {
+                        case "=" -> SimulatedDynamo.json("{" + line[1] + "}").equals(answer.json());
+                        case "~" ->
+                                includes(answer.json(), SimulatedDynamo.json("{" + line[1] + "}"));
+                        case "!" -> isError(answer, line[1].strip());
+                        default -> {
+                            request = lines.get(i);
+                            answer = dynamo.send(line[0], "{" + line[1] + "}");
+                            yield expectsError || !answer.has("__type");
+                        }
+                    };
+            if (!holds)
+                faults.add(
+                        request
+                                + "\n  wanted "
+                                + lines.get(i)
+                                + "\n  got "
+                                + SimulatedDynamo.text(answer.json())
+                                + "\n");
         }
         assertThat(String.join("", faults)).isEmpty();
     }
@@ -63,7 +82,11 @@ class TranscriptsTest {
             for (String line : new String(in.readAllBytes(), UTF_8).lines().toList()) {
                 if (line.isBlank() || line.startsWith("#")) continue;
                 String[] parts = (line + " ").split(" ", 2);
-                String rest = Pattern.compile("\\$\\w+").matcher(parts[1].strip()).replaceAll(name -> Matcher.quoteReplacement(macros.get(name.group())));
+                String rest =
+                        Pattern.compile("\\$\\w+")
+                                .matcher(parts[1].strip())
+                                .replaceAll(
+                                        name -> Matcher.quoteReplacement(macros.get(name.group())));
                 if (parts[0].startsWith("$")) macros.put(parts[0], rest);
                 else lines.add(parts[0] + " " + rest);
             }
@@ -73,14 +96,19 @@ class TranscriptsTest {
 
     private static boolean isError(Input answer, String wanted) {
         String[] parts = (wanted + " ").split(" ", 2);
-        return answer.text("__type", "").matches(".*#" + parts[0] + "(Exception)?") && answer.text("message", answer.text("Message", "")).contains(parts[1].strip());
+        return answer.text("__type", "").matches(".*#" + parts[0] + "(Exception)?")
+                && answer.text("message", answer.text("Message", "")).contains(parts[1].strip());
     }
 
     private static boolean includes(@Nullable Json actual, Json wanted) {
         if (wanted instanceof Json.Obj members && actual instanceof Json.Obj object)
-            return members.members().entrySet().stream().allMatch(each -> includes(object.get(each.getKey()), each.getValue()));
-        if (wanted instanceof Json.Arr(List<Json> elements) && actual instanceof Json.Arr(List<Json> found))
-            return elements.size() == found.size() && IntStream.range(0, found.size()).allMatch(i -> includes(found.get(i), elements.get(i)));
+            return members.members().entrySet().stream()
+                    .allMatch(each -> includes(object.get(each.getKey()), each.getValue()));
+        if (wanted instanceof Json.Arr(List<Json> elements)
+                && actual instanceof Json.Arr(List<Json> found))
+            return elements.size() == found.size()
+                    && IntStream.range(0, found.size())
+                            .allMatch(i -> includes(found.get(i), elements.get(i)));
         return wanted.equals(actual == null ? Json.NULL : actual);
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.server.gateway;
 
+import io.capstan.dynamo.DynamoGateway;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import java.util.Optional;
@@ -10,7 +11,7 @@ final class Gateways {
 
     static Optional<Gateway> of(GatewayNode node) {
         return switch (node.kind()) {
-            case DYNAMODB -> Optional.empty();
+            case DYNAMODB -> Optional.of(new DynamoGateway(node));
 
             case CQL -> Optional.empty();
 

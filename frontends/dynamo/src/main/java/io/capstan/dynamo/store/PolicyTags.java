@@ -47,6 +47,8 @@ public final class PolicyTags {
         if (options.getOrDefault("replication", "raft").equals("raft")
                 && !options.containsKey("floor"))
             options.putIfAbsent("consistency", "read_your_writes");
+        if (List.of("quorum", "multi_primary").contains(options.getOrDefault("replication", "")))
+            options.putIfAbsent("conflict", "lww");
         options.putIfAbsent(
                 "shards", Integer.toString(Math.min(DEFAULT_SHARDS, slots(tags).count())));
         options.put("partitioning", "prefix");
