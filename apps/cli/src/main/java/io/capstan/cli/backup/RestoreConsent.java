@@ -34,7 +34,7 @@ final class RestoreConsent {
                         changes.added(),
                         changes.overwritten(),
                         changes.deleted());
-        list("it drops the SQL tables", changes.droppedTables(), terminal);
+        list("it drops the tables", changes.droppedTables(), terminal);
         list("it brings back the SQL tables", changes.returningTables(), terminal);
         if (!asks()) return;
         terminal.err().print("Restore? [y/N] ");

@@ -15,6 +15,7 @@ import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Transaction;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.Trait;
@@ -148,6 +149,10 @@ public final class TableRestoreCommand implements Callable<Integer> {
     }
 
     private void requireRestorable(CapstanClient client) {
+        if (GatewayTables.gatewayOf(name).isPresent())
+            throw new BackupException(
+                    "%s belongs to a gateway, whose tables go back only together; restore a backup",
+                    name);
         newName.ifPresent(other -> RestoreOptions.checkName(name, other));
         for (TableEntry table : client.tables()) {
             if (newName.equals(Optional.of(table.name())))

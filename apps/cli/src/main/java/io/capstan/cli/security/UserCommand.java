@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /// `capstan user`: manages users. Only the verifier of a new password leaves this process.
 @Command(
         name = "user",
+        subcommands = KeyCommand.class,
         description = "Manages the users of a secure cluster.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")

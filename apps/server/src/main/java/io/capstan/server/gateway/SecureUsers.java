@@ -106,7 +106,9 @@ record SecureUsers(
 
     @Override
     public Optional<KeyOwner> accessKey(String id) {
-        return Optional.empty();
+        return security.roles()
+                .accessKey(id)
+                .map(key -> new KeyOwner(new User(key.user()), key.secret()));
     }
 
     @Override

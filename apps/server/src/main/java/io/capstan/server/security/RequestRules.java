@@ -12,6 +12,7 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.id.ShardId;
@@ -307,7 +308,8 @@ final class RequestRules {
     /// A page of a hash table ends at any row, and its continuation contains that row's key.
     private void requireRange(TableEntry table, Bytes from, Bytes until) {
         Grant whole = Grant.on(READ, table.name());
-        if (!permissions.includeRange(table.name(), from, until)) require(whole);
+        if (!permissions.includeRange(table.name(), from, until)
+                || GatewayTables.gatewayOf(table.name()).isPresent()) require(whole);
         if (table.policy().partitioning() != Partitioning.RANGE && !permissions.include(whole))
             throw new Denied(
                     ErrorCode.PERMISSION_DENIED,
@@ -339,7 +341,8 @@ final class RequestRules {
         require(new Grant(privilege, table.name(), isDeadline ? Partitions.prefixOf(key) : key));
     }
 
-    private void require(Grant needed) {
+    private void require(Grant asked) {
+        Grant needed = GatewayTables.outsideGateway(asked);
         if (!permissions.include(needed))
             throw new Denied(ErrorCode.PERMISSION_DENIED, Permissions.denial(user, needed));
     }

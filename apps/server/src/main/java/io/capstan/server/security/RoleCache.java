@@ -1,6 +1,7 @@
 package io.capstan.server.security;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.access.AccessKey;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
@@ -13,9 +14,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The roles in this node's copy of the catalog. The host updates them; any thread reads them.
 public final class RoleCache {
     private record Snapshot(
-            Optional<Bytes> row, Roles roles, Map<String, Optional<Permissions>> byUser) {
+            Optional<Bytes> row,
+            Roles roles,
+            Map<String, Optional<Permissions>> byUser,
+            Map<String, AccessKey> keys) {
         Snapshot(Optional<Bytes> row) {
-            this(row, RoleCodec.decodeAll(row), new ConcurrentHashMap<>());
+            this(row, RoleCodec.decodeAll(row));
+        }
+
+        Snapshot(Optional<Bytes> row, Roles roles) {
+            this(row, roles, new ConcurrentHashMap<>(), AccessKey.in(roles));
         }
 
         Optional<Permissions> permissions(String user) {
@@ -43,6 +51,13 @@ public final class RoleCache {
 
     public Roles current() {
         return snapshot.roles();
+    }
+
+    /// Empty also if its user cannot log in.
+    public Optional<AccessKey> accessKey(String id) {
+        Snapshot now = snapshot;
+        return Optional.ofNullable(now.keys().get(id))
+                .filter(key -> now.roles().user(key.user()).isPresent());
     }
 
     /// The permissions of a user who has logged in; empty if it no longer can.

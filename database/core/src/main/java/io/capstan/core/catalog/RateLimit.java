@@ -62,10 +62,12 @@ public record RateLimit(String table, String user, long perSecond) {
         return user.isEmpty() ? Optional.empty() : RoleNames.problem(user);
     }
 
-    /// A SQL database is limited as `sql.NAME`, which includes the tables that it stores apart.
+    /// A SQL database is limited as `sql.NAME`, which includes the tables that it stores apart. So
+    /// do `cql.KEYSPACE` and `cql.KEYSPACE.TABLE`.
     public boolean covers(String name) {
         return name.equals(table)
-                || (table.startsWith(SQL_STORAGE) && name.startsWith(table + "."));
+                || ((table.startsWith(SQL_STORAGE) || table.startsWith("cql."))
+                        && name.startsWith(table + "."));
     }
 
     public boolean hasSubjectOf(RateLimit other) {

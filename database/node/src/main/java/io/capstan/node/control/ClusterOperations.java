@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.access.AccessKey;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
@@ -221,6 +222,9 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.RemoveNode(NodeId node) -> jobAnswer(new Work.Remove(node));
                     case AdminOperation.RaiseVersion(int version) ->
                             VersionRaise.refusal(catalog, members, alive, version);
+                    case AdminOperation.ChangeRoles roles
+                            when roles.changes().stream().anyMatch(AccessKey::isChangedBy) ->
+                            catalog.versionRefusal(Feature.GATEWAYS, "an access key");
                     case AdminOperation.ChangeRoles roles ->
                             roles.changes().stream()
                                             .anyMatch(RoleChange.SetAttribute.class::isInstance)

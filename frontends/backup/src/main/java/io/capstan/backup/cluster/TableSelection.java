@@ -1,17 +1,20 @@
 package io.capstan.backup.cluster;
 
 import io.capstan.backup.BackupException;
+import io.capstan.core.catalog.GatewayTables;
 import java.util.List;
 import java.util.function.Function;
 
 /// The tables that a user named; all if there are no names. `sql.NAME` stands for all tables of
-/// that SQL database, which are useless without each other.
+/// that SQL database, which are useless without each other. So does `cql.*` for those of a gateway.
 public record TableSelection(List<String> names) {
     public static final TableSelection ALL = new TableSelection(List.of());
 
     /// The name by which users select this table.
     public static String nameFor(String table) {
-        return table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1");
+        return GatewayTables.gatewayOf(table)
+                .map(gateway -> gateway + ".*")
+                .orElseGet(() -> table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1"));
     }
 
     /// Refuses a name that selects nothing. `place` says for that message where the tables are.
@@ -27,7 +30,7 @@ public record TableSelection(List<String> names) {
             if (!known.contains(name))
                 throw new BackupException(
                         "%s has no table '%s'; choose from %s. SQL tables go with their database,"
-                                + " sql.NAME",
+                                + " sql.NAME, and those of a gateway with each other",
                         place, name, known);
         return tables.stream()
                 .filter(table -> names.isEmpty() || names.contains(nameFor(nameOf.apply(table))))

@@ -35,7 +35,7 @@ public final class RestoreChanges {
         return added + overwritten + deleted;
     }
 
-    /// The SQL tables that are newer than the backup.
+    /// The tables of SQL or a gateway that are newer than the backup.
     public List<String> droppedTables() {
         return droppedTables;
     }

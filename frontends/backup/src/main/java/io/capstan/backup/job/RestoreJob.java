@@ -15,6 +15,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
@@ -52,7 +53,7 @@ public final class RestoreJob {
 
     // All by their names in the cluster.
     private final Map<String, TableEntry> existing;
-    private final Map<String, SavedTable> tables = new TreeMap<>();
+    private final Map<String, SavedTable> tables = new TreeMap<>(GatewayRestore.ORDER);
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Map<String, DatabaseRestore> databases = new TreeMap<>();
 
@@ -88,6 +89,9 @@ public final class RestoreJob {
         job.tables.forEach(job::addDatabase);
         job.removeTablesThatStay();
         job.tables.forEach((name, saved) -> job.check(name, saved, nodes));
+        if (!options.replace())
+            for (String name : job.surplusTables())
+                if (!GatewayTables.isOwnTable(name)) throw hasOtherData(name);
         return job;
     }
 
@@ -111,7 +115,13 @@ public final class RestoreJob {
 
     private void removeTablesThatStay() {
         tables.keySet()
-                .removeIf(name -> !databaseOf(name).map(db -> db.restores(name)).orElse(true));
+                .removeIf(name ->
+                        GatewayRestore.staysAsItIs(name)
+                                || !databaseOf(name).map(db -> db.restores(name)).orElse(true));
+    }
+
+    private List<String> surplusTables() {
+        return GatewayRestore.surplus(existing.keySet(), tables.keySet());
     }
 
     private void check(String name, SavedTable saved, int nodes) {
@@ -162,6 +172,10 @@ public final class RestoreJob {
 
     private static BackupException hasOtherData(String table) {
         String name = TableSelection.nameFor(table);
+        if (GatewayTables.gatewayOf(table).isPresent())
+            return new BackupException(
+                    "%s holds data that the backup lacks; nothing was changed. Discard that data with --replace, or restore in another cluster",
+                    name);
         return new BackupException(
                 "%s holds data that the backup lacks; nothing was changed. Discard that data with"
                         + " --replace, or use --rename %s=NEW",
@@ -224,6 +238,7 @@ public final class RestoreJob {
         createTables();
         tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
+        if (options.replace()) surplusTables().forEach(client::dropTable);
         databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
         return writtenRows;
@@ -312,6 +327,7 @@ public final class RestoreJob {
     }
 
     private void countAbandoned(RestoreChanges into) {
+        if (options.replace()) into.droppedTables.addAll(surplusTables());
         for (DatabaseRestore database : databases.values()) {
             into.droppedTables.addAll(database.droppedTables());
             into.returningTables.addAll(database.returningTables());
@@ -352,6 +368,7 @@ public final class RestoreJob {
                 (before, wanted) -> {
                     if (!wanted.isDeleted()) progress.advance();
                     Bytes key = saved.partitioning().key(wanted.routingKey());
+                    if (GatewayRestore.staysAsItIs(name, key)) return;
                     if (SagaRows.isLease(name, key)) {
                         if (!before.isDeleted())
                             action.accept(before, new SavedRow(wanted.routingKey(), List.of()));

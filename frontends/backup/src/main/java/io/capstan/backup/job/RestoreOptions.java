@@ -4,6 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
@@ -52,7 +53,8 @@ public record RestoreOptions(
 
     String newName(String table) {
         String selected = TableSelection.nameFor(table);
-        return newNames.getOrDefault(selected, selected) + table.substring(selected.length());
+        if (!newNames.containsKey(selected)) return table;
+        return newNames.get(selected) + table.substring(selected.length());
     }
 
     void checkNames(List<SavedTable> tables) {
@@ -69,6 +71,10 @@ public record RestoreOptions(
 
     /// Refuses a new name that this table cannot have.
     public static void checkName(String old, String name) {
+        if (GatewayTables.gatewayOf(old).or(() -> GatewayTables.gatewayOf(name)).isPresent())
+            throw new BackupException(
+                    "%s cannot become %s; the tables of a gateway keep their names, so restore them in another cluster",
+                    old, name);
         Optional<Outcome.Refused> refusal = RequestLimits.nameRefusal(name);
         if (refusal.isPresent()) throw new BackupException("%s", refusal.get().message());
         if (SavedSqlCatalog.isIn(old)

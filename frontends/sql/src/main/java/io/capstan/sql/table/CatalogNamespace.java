@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -359,6 +360,7 @@ public final class CatalogNamespace implements Namespace {
         List<RelationDefinition> tables = new ArrayList<>();
         for (Keyspace keyspace : database.store().keyspacesAtHand()) {
             if (KeyspaceNames.belongsToSql(keyspace.name())
+                    || GatewayTables.gatewayOf(keyspace.name()).isPresent()
                     || catalog.relation(schema.oid(), keyspace.name()).isPresent()) continue;
             tables.add(KeyValueRowFormat.definition(keyspace, schema.oid()));
         }

@@ -405,7 +405,7 @@ class BackupCommandsIT {
                         "public.v is missing")
                 .contains(
                         "2 rows: 1 added, 0 overwritten, 1 deleted",
-                        "drops the SQL tables public.later");
+                        "drops the tables public.later");
         cluster.sql("undo", "vacuum");
         assertThat(cluster.sql("undo", "select count(*) from t")).isEqualTo("2");
         assertThat(cluster.sql("undo", "check database")).isEmpty();

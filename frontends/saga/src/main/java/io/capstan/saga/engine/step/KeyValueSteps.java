@@ -11,6 +11,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
@@ -68,7 +69,8 @@ final class KeyValueSteps {
             for (KeyOperation operation : operations) {
                 Bytes key = Bytes.utf8(values.text(operation.key()));
                 for (Privilege needed : privileges(operation)) {
-                    var grant = new Grant(needed, operation.table(), key);
+                    var grant =
+                            GatewayTables.outsideGateway(new Grant(needed, operation.table(), key));
                     if (!permissions.include(grant))
                         throw StepFailure.denied(Permissions.denial(owner, grant));
                 }

@@ -1,0 +1,47 @@
+package io.capstan.core.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.id.NodeId;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class GatewayRowsTest {
+    @Test
+    void theAddressesOfANodeKeepTheirBytes() {
+        SortedMap<String, String> addresses =
+                new TreeMap<>(Map.of("etcd", "[::1]:2379", "cql", "db1:9042"));
+        assertThat(GatewayAddresses.key(new NodeId(5)).hex())
+                .isEqualTo("67617465776179732f0000000000000005");
+        assertThat(GatewayAddresses.encode(addresses).utf8())
+                .isEqualTo("1;cql=db1:9042;etcd=[::1]:2379");
+        assertThat(GatewayAddresses.decode(GatewayAddresses.encode(addresses)))
+                .isEqualTo(addresses);
+        assertThat(GatewayAddresses.decode(Bytes.utf8("2;cql=db1:9042"))).isEmpty();
+    }
+
+    @Test
+    void aRequestThatPassesTheGatewayByNeedsMore() {
+        assertThat(
+                        GatewayTables.outsideGateway(
+                                new Grant(Privilege.READ, "etcd.keys", Bytes.utf8("e"))))
+                .isEqualTo(Grant.on(Privilege.READ, "etcd.keys"));
+        assertThat(GatewayTables.outsideGateway(Grant.on(Privilege.READ, "etcd-tokens")))
+                .isEqualTo(Grant.on(Privilege.READ, "*"));
+        assertThat(GatewayTables.outsideGateway(Grant.on(Privilege.WRITE, "dynamodb.Orders")))
+                .isEqualTo(Grant.EVERYTHING);
+        assertThat(GatewayTables.outsideGateway(Grant.on(Privilege.WRITE, "cql")))
+                .isEqualTo(Grant.on(Privilege.WRITE, "cql"));
+    }
+
+    @Test
+    void aLimitOnAKeyspaceCoversItsTables() {
+        assertThat(new RateLimit("cql.shop", "", 1).covers("cql.shop.items.01020304")).isTrue();
+        assertThat(new RateLimit("cql.shop", "", 1).covers("cql.shops.items.01020304")).isFalse();
+    }
+}

@@ -1,0 +1,49 @@
+package io.capstan.backup.job;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.GatewayTables;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/// What a restore must know of the gateways for DynamoDB, CQL and etcd. Their tables are useless
+/// without their schemas, so each gateway is restored as a whole.
+final class GatewayRestore {
+    /// Tokens are logins, and no data. Those of the present stay valid.
+    private static final String ETCD_TOKENS = "etcd-tokens";
+
+    private static final String CQL_SCHEMA = "cql-schema";
+
+    /// These rows say which schema each running node uses.
+    private static final Bytes CQL_NODES = Bytes.utf8("n");
+
+    /// A gateway acts on a schema as soon as it sees it, so schemas come after the data.
+    static final Comparator<String> ORDER =
+            Comparator.comparing(GatewayTables::isOwnTable)
+                    .thenComparing(Comparator.naturalOrder());
+
+    private GatewayRestore() {}
+
+    static boolean staysAsItIs(String table) {
+        return table.equals(ETCD_TOKENS);
+    }
+
+    static boolean staysAsItIs(String table, Bytes key) {
+        return table.equals(CQL_SCHEMA) && key.startsWith(CQL_NODES);
+    }
+
+    /// The tables of the restored gateways that the backup lacks. If they stayed, their rows would
+    /// come back in a later table of that name.
+    static List<String> surplus(Collection<String> existing, Collection<String> restored) {
+        List<String> gateways =
+                restored.stream()
+                        .flatMap(table -> GatewayTables.gatewayOf(table).stream())
+                        .distinct()
+                        .toList();
+        return existing.stream()
+                .filter(table ->
+                        GatewayTables.gatewayOf(table).filter(gateways::contains).isPresent())
+                .filter(table -> !restored.contains(table) && !staysAsItIs(table))
+                .toList();
+    }
+}
