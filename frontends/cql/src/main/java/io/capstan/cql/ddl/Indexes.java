@@ -1,0 +1,93 @@
+package io.capstan.cql.ddl;
+
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.type.Elements;
+import io.capstan.cql.schema.Index;
+import io.capstan.cql.schema.Keyspace;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.Scalar;
+import java.util.stream.Stream;
+import io.capstan.cql.schema.Table;
+import static io.capstan.cql.error.CqlException.invalid;
+import static io.capstan.cql.error.CqlException.check;
+import io.capstan.cql.schema.Index.Part;
+
+/// `CREATE INDEX` and `DROP INDEX`.
+final class Indexes {
+    private Indexes() {}
+
+    static @Nullable SchemaChange create(Definition.CreateIndex statement, Keyspace keyspace) {
+        Table table = keyspace.tables().get(statement.table().name());
+        if (table == null) return Definitions.missing(false, "Table", statement.table().name());
+        String given = statement.name();
+        if (given != null && keyspace.tableWithIndex(given) != null) {
+            check(statement.lenient(), "Index '{}' already exists", given);
+            return null;
+        }
+        check(!table.hasCounters(), "Secondary indexes on counter tables aren't supported");
+        boolean attached = isAttached(statement);
+        check(!statement.targets().isEmpty(), "Only CUSTOM indexes can be created without specifying a target column");
+        check(statement.targets().size() == 1, "Only CUSTOM indexes support multiple columns");
+        Definition.IndexTarget target = statement.targets().getFirst();
+        Column column = table.column(target.column());
+        if (column == null) throw invalid("Column '{}' doesn't exist", target.column());
+        checkColumn(table, column);
+        var index = new Index(table.nextId(), given == null ? freeName(keyspace, table, column) : given, column.id(), part(column, target.part()), attached, false);
+        check(Definitions.isValidName(index.name()), "Illegal index name {}", index.name());
+        for (Index other : table.indexes()) {
+            if (other.column() != column.id() || other.part() != index.part() || other.attached() != attached) continue;
+            check(statement.lenient(), "Index {} is a duplicate of existing index {}", index.name(), other.name());
+            return null;
+        }
+        return SchemaChange.updated(keyspace, table.withIndexes(Stream.concat(table.indexes().stream(), Stream.of(index)).toList()));
+    }
+
+    private static boolean isAttached(Definition.CreateIndex statement) {
+        String using = statement.using();
+        check(using != null || !statement.custom(), "CUSTOM index requires specifiying the index class");
+        check(using != null || statement.properties().isEmpty(), "Cannot specify options for a non-CUSTOM index");
+        if (!statement.properties().isEmpty()) throw CqlException.unsupported("options of indexes");
+        if (using == null || using.equals("legacy_local_table")) return false;
+        if (!using.matches("(?i)sai|(org\\.apache\\.cassandra\\.index\\.sai\\.)?StorageAttachedIndex")) throw CqlException.unsupported("indexes USING '" + using + "'");
+        return true;
+    }
+
+    private static void checkColumn(Table table, Column column) {
+        CqlType type = column.type();
+        if (type.hasDuration()) {
+            throw invalid("Secondary indexes are not supported on {}", type.durationKind());
+        }
+        if (type instanceof CqlType.VectorType) throw CqlException.unsupported("indexes on vectors");
+        check(!column.isPartitionKey() || table.partitionKey().size() > 1, "Cannot create secondary index on the only partition key column {}", column);
+        check(type.isCollection() || !type.isMultiCell(), "Cannot create index on non-frozen UDT column {}", column);
+    }
+
+    private static Part part(Column column, String written) {
+        CqlType type = column.type();
+        boolean frozen = type.isCollection() && !type.isMultiCell();
+        Part part = written.isEmpty() ? type.isCollection() ? Part.VALUES : Part.WHOLE : Part.valueOf(written.toUpperCase(Locale.ROOT));
+        check(!frozen || part == Part.FULL, "Cannot create {}() index on frozen column {}. Frozen collections are immutable and must be fully indexed by using the 'full({})' modifier", part.name().toLowerCase(Locale.ROOT), column, column);
+        check(frozen || part != Part.FULL, "full() indexes can only be created on frozen collections");
+        check(type.isCollection() || part == Part.WHOLE, "Cannot create {}() index on {}. Non-collection columns only support simple indexes", written, column);
+        check(type instanceof CqlType.MapType || (part != Part.KEYS && part != Part.ENTRIES), "Cannot create index on {} of column {} with non-map type", written, column);
+        return part;
+    }
+
+    private static String freeName(Keyspace keyspace, Table table, Column column) {
+        String base = (table.name() + "_" + column.name() + "_idx").replaceAll("\\W", "");
+        String name = base;
+        for (int i = 1; keyspace.tableWithIndex(name) != null; i++) name = base + "_" + i;
+        return name;
+    }
+
+    static @Nullable SchemaChange drop(Definition.DropIndex statement, @Nullable Keyspace keyspace) {
+        String name = statement.name().name();
+        Table table = keyspace == null ? null : keyspace.tableWithIndex(name);
+        if (keyspace == null || table == null) return Definitions.missing(statement.lenient(), "Index", statement.name());
+        return SchemaChange.updated(keyspace, table.withIndexes(table.indexes().stream().filter(index -> !index.name().equals(name)).toList()));
+    }
+}

@@ -1,0 +1,83 @@
+package io.capstan.cql.row;
+
+import java.util.ArrayList;
+import io.capstan.core.Bytes;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.schema.Index;
+import io.capstan.cql.schema.Keys;
+import io.capstan.cql.schema.Keyspace;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.OrderedBytes;
+import io.capstan.cql.store.Replication;
+import io.capstan.cql.store.StoredIndex;
+import io.capstan.cql.store.StoredTable;
+import io.capstan.cql.schema.Table;
+import java.util.TreeMap;
+/// Describes tables and indexes to the store, and names them there.
+///
+/// The name of a table ends with a part of its id. So a node that has not yet seen a table dropped
+/// and created again cannot write the old columns into the new table.
+public final class Storage {
+    public static final String PREFIX = "cql.";
+    /// Leaves room for the id, and for the number of an index, in the 63 characters of a name.
+    private static final int MAX_READABLE_LENGTH = 47;
+    /// A term is cut here. Rows are checked again, so a shared term only costs time.
+    private static final int MAX_TERM_BYTES = 512;
+
+    private Storage() {}
+
+    public static String newName(Table table) {
+        String readable = PREFIX + table.keyspace() + "." + table.name();
+        return readable.substring(0, Math.min(readable.length(), MAX_READABLE_LENGTH)) + "." + table.id().slice(0, 4).hex();
+    }
+
+    public static String name(Table table, Index index) { return table.storage() + ".i" + index.id(); }
+
+    /// The names of all the tables that hold the keyspace's rows and index entries.
+    public static List<String> names(@Nullable Keyspace keyspace) {
+        var names = new ArrayList<String>();
+        if (keyspace == null) return names;
+        for (Table table : keyspace.tables().values()) {
+            names.add(table.storage());
+            for (Index index : table.indexes()) names.add(name(table, index));
+        }
+        return names;
+    }
+
+    public static Replication replication(Keyspace keyspace) {
+        if (keyspace.replication().containsKey("replication_factor")) return Replication.of(keyspace.replicas());
+        var byRegion = new TreeMap<String, Integer>();
+        keyspace.replication().forEach((region, count) -> {
+            if (!region.equals("class")) byRegion.put(region, Integer.parseInt(count));
+        });
+        return Replication.of(byRegion);
+    }
+
+    public static StoredTable of(Table table) {
+        return new StoredTable(table.storage(), !table.clustering().isEmpty(), table.indexes().stream().map(index -> of(table, index)).toList());
+    }
+
+    public static StoredIndex of(Table table, Index index) {
+        Column column = table.column(index.column());
+        CqlType type = column.type();
+        return new StoredIndex(name(table, index), (partitionKey, clustering, cell) -> {
+            if (column.isPartitionKey()) return term(type, Keys.partitionValue(table, partitionKey, column.position()));
+            if (column.isClustering()) return clustering.isEmpty() ? null : term(type, Keys.clusteringValues(table, clustering).get(column.position()));
+            if (cell.column() != column.id()) return null;
+            return switch (index.part()) {
+                case WHOLE, FULL -> term(type, cell.value());
+                case KEYS -> cut(cell.element());
+                case VALUES -> term(type.parts().getLast(), ElementCells.value(type, cell));
+                case ENTRIES -> entryTerm(type, ElementCells.key(type, cell), ElementCells.value(type, cell));
+            };
+        });
+    }
+
+    public static Bytes term(CqlType type, Bytes value) { return cut(OrderedBytes.of(type, value)); }
+
+    public static Bytes entryTerm(CqlType map, Bytes key, Bytes value) { return cut(OrderedBytes.of(map.partAt(0), key).concat(OrderedBytes.of(map.partAt(1), value))); }
+
+    private static Bytes cut(Bytes term) { return term.slice(0, Math.min(term.length(), MAX_TERM_BYTES)); }
+}

@@ -1,0 +1,19 @@
+package io.capstan.cql.schema;
+
+import io.capstan.cql.type.Identifiers;
+import java.util.Locale;
+/// A secondary index on the column with the id `column`. Its own `id` is taken from those of the columns.
+/// `attached` marks one that was created `USING 'sai'`, which also answers ranges.
+/// Until it is `built`, queries scan the table instead.
+public record Index(int id, String name, int column, Part part, boolean attached, boolean built) {
+    /// What of the column is indexed. The ordinals are stored.
+    public enum Part { WHOLE, FULL, VALUES, KEYS, ENTRIES }
+
+    public Index asBuilt() { return new Index(id, name, column, part, attached, true); }
+
+    /// As `CREATE INDEX` writes it.
+    public String target(Table table) {
+        String quoted = Identifiers.quote(table.column(column).name());
+        return part == Part.WHOLE ? quoted : part.name().toLowerCase(Locale.ROOT) + "(" + quoted + ")";
+    }
+}

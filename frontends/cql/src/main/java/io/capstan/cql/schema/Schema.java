@@ -1,0 +1,25 @@
+package io.capstan.cql.schema;
+
+import org.jspecify.annotations.Nullable;
+import io.capstan.cql.syntax.QualifiedName;
+import java.util.SortedMap;
+import static io.capstan.cql.error.CqlException.invalid;
+/// All keyspaces. Each change raises `version` by one.
+public record Schema(long version, SortedMap<String, Keyspace> keyspaces) {
+    public @Nullable Keyspace keyspace(String name) { return keyspaces.get(name); }
+
+    public Keyspace require(String name) {
+        Keyspace keyspace = keyspace(name);
+        if (keyspace == null) throw invalid("keyspace {} does not exist", name);
+        return keyspace;
+    }
+
+    public Table require(QualifiedName name) {
+        Table table = require(name.requireKeyspace()).tables().get(name.name());
+        if (table == null) throw invalid("table {} does not exist", name.name());
+        return table;
+    }
+
+    /// The next version, in which the keyspace is replaced, or dropped if it is null.
+    public Schema next(String name, @Nullable Keyspace keyspace) { return new Schema(version + 1, Keyspace.changed(keyspaces, name, keyspace)); }
+}

@@ -1,0 +1,51 @@
+package io.capstan.cql.statement;
+
+import io.capstan.core.Bytes;
+import java.util.function.Consumer;
+import io.capstan.cql.store.Level;
+import org.jspecify.annotations.Nullable;
+import io.capstan.cql.store.RowQuery;
+import io.capstan.cql.store.RowStore;
+import io.capstan.cql.store.RowVisitor;
+import io.capstan.cql.term.Scope;
+import io.capstan.cql.store.StoreOutcome;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.term.Values;
+/// One run of a statement: the client's options, what the statement may use, and where its answer goes.
+public interface Execution {
+    /// What a client sends with a statement. A page size of 0 turns paging off.
+    record Options(Level level, Values values, int pageSize, @Nullable Bytes pagingState, Level serialLevel, @Nullable Long timestamp, boolean skipsHeading) {}
+
+    /// Reads rows as [RowStore#read] does.
+    interface Reader {
+        void read(RowQuery query, Level level, int expectedRows, RowVisitor visitor, Consumer<StoreOutcome> done);
+    }
+
+    Options options();
+
+    Scope.Environment environment();
+
+    RowStore store();
+
+    Reader systemRows(Table table);
+
+    /// Lets the node do other work, and then runs the step.
+    void later(Runnable step);
+
+    void answer(Response response);
+
+    /// Answers with the error; anything but a [CqlException] is a defect.
+    void fail(RuntimeException error);
+
+    /// Runs `next` if the store has done what it was asked to, and fails otherwise.
+    default Consumer<StoreOutcome> then(Runnable next) {
+        return outcome -> {
+            try {
+                StoreErrors.requireDone(outcome);
+                next.run();
+            } catch (RuntimeException e) {
+                fail(e);
+            }
+        };
+    }
+}

@@ -1,0 +1,78 @@
+package io.capstan.cql.statement;
+
+import io.capstan.cql.term.Aggregate;
+import java.util.ArrayList;
+import io.capstan.cql.binary.BodyWriter;
+import io.capstan.core.Bytes;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.term.JsonValues;
+import java.util.List;
+import java.util.Locale;
+import io.capstan.cql.type.Scalar;
+import io.capstan.cql.term.Scope;
+import io.capstan.cql.term.Slot;
+import io.capstan.cql.syntax.Statement;
+import java.util.StringJoiner;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.term.Term;
+import io.capstan.cql.term.TermCompiler;
+/// The columns of a `SELECT`'s result, and how a row or a group of rows becomes their values.
+final class Selection {
+    private final List<Slot> slots = new ArrayList<>();
+    private final List<Term> terms = new ArrayList<>();
+    private final List<TermCompiler.Aggregation> aggregations;
+    private final List<Column> columnsRead;
+    private final boolean json;
+    private final Response.Heading heading;
+
+    Selection(Statement.Select select, TermCompiler compiler) {
+        Table table = compiler.table();
+        if (select.selectors().isEmpty()) {
+            for (Column column : table.columns()) terms.add(compiler.column(column));
+            for (Column column : table.columns()) slots.add(new Slot(column.name(), column.type()));
+        }
+        for (Statement.Selected selected : select.selectors()) {
+            terms.add(compiler.select(selected.value()));
+            slots.add(new Slot(selected.alias() == null ? name(selected.value(), table) : selected.alias(), terms.getLast().type()));
+        }
+        aggregations = List.copyOf(compiler.aggregations());
+        columnsRead = List.copyOf(compiler.columnsRead());
+        json = select.json();
+        heading = new Response.Heading(table.keyspace(), table.name(), json ? List.of(new Slot("[json]", Scalar.TEXT)) : slots);
+    }
+
+    /// A cast that changes nothing, and parentheses, leave no trace in the name.
+    private static String name(Expression selector, Table table) {
+        if (selector instanceof Expression.TupleLiteral(List<Expression> one) && one.size() == 1) return name(one.getFirst(), table);
+        if (selector instanceof Expression.Cast(Expression.ColumnName(String column), Scalar type) && table.require(column).type() == type) return column;
+        return selector.toString();
+    }
+
+    Response.Heading heading() { return heading; }
+
+    List<Column> columnsRead() { return columnsRead; }
+
+    boolean aggregates() { return !aggregations.isEmpty(); }
+
+    List<Aggregate> startGroup() { return aggregations.stream().map(each -> each.start().get()).toList(); }
+
+    /// Adds the scope's row to the group.
+    void accumulate(List<Aggregate> group, Scope scope) {
+        for (int i = 0; i < group.size(); i++) group.get(i).add(aggregations.get(i).argument().evaluate(scope));
+    }
+
+    void write(Scope scope, BodyWriter out) {
+        if (!json) {
+            for (Term term : terms) out.value(term.evaluate(scope));
+            return;
+        }
+        var text = new StringJoiner(", ", "{", "}");
+        for (int i = 0; i < terms.size(); i++) {
+            String name = slots.get(i).name();
+            String key = name.equals(name.toLowerCase(Locale.ROOT)) ? name : '"' + name + '"';
+            text.add(JsonValues.quote(key) + ": " + JsonValues.print(terms.get(i).type(), terms.get(i).evaluate(scope)));
+        }
+        out.value(Bytes.utf8(text.toString()));
+    }
+}

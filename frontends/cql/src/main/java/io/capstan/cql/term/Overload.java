@@ -1,0 +1,35 @@
+package io.capstan.cql.term;
+
+import java.util.ArrayList;
+import io.capstan.core.Bytes;
+import io.capstan.cql.type.CqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.Scalar;
+import java.util.function.UnaryOperator;
+import static io.capstan.cql.error.CqlException.check;
+/// One signature of a function. If an argument is null or an empty number or time, so is the result.
+record Overload(List<CqlType> parameters, CqlType result, Body body) {
+    /// Computes the result.
+    interface Body {
+        @Nullable Bytes apply(List<Bytes> arguments, Scope scope);
+    }
+
+    static Overload unary(CqlType parameter, CqlType result, UnaryOperator<Bytes> body) {
+        return new Overload(List.of(parameter), result, (arguments, _) -> body.apply(arguments.getFirst()));
+    }
+
+    Term applyTo(List<Term> arguments, String name) {
+        return new Term.Computed(result, scope -> {
+            var values = new ArrayList<Bytes>();
+            for (Term argument : arguments) {
+                check(!argument.isUnset(scope), "Invalid unset value for argument in call to function {}", name);
+                Bytes value = argument.evaluate(scope);
+                boolean hasEmpty = result == Scalar.BLOB || !(parameters.get(values.size()) instanceof Scalar type) || type.isText() || type == Scalar.BLOB;
+                if (value == null || (value.isEmpty() && !hasEmpty)) return null;
+                values.add(value);
+            }
+            return body.apply(values, scope);
+        });
+    }
+}

@@ -1,0 +1,70 @@
+package io.capstan.cql.term;
+
+import java.util.Map;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.schema.Column;
+import io.capstan.core.Bytes;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+/// What terms read during one execution of a statement.
+public final class Scope {
+    /// The node's time and random numbers.
+    public interface Environment {
+        /// Each call gives a greater value than the one before.
+        long nextMicros();
+
+        long nowMillis();
+
+        long randomLong();
+    }
+
+    /// A row as selectors see it.
+    public interface Source {
+        @Nullable Bytes value(Column column);
+
+        /// One for each live cell of the column, in the order of its elements.
+        List<CellTimes> times(Column column);
+    }
+
+    /// `path` is the ordered key of an element. Without a time to live, `ttlSeconds` is null.
+    public record CellTimes(Bytes path, long timestamp, @Nullable Integer ttlSeconds) {}
+
+    private final Values values;
+    private final Environment environment;
+    private @Nullable Source row;
+    private @Nullable Map<String, @Nullable Bytes> jsonRow;
+    private List<Aggregate> aggregates = List.of();
+
+    public Scope(Values values, Environment environment) {
+        this.values = values;
+        this.environment = environment;
+    }
+
+    public Environment environment() { return environment; }
+
+    /// Without a row, every column is null.
+    public void moveTo(@Nullable Source current, List<Aggregate> group) {
+        row = current;
+        aggregates = group;
+    }
+
+    /// The values in the text of an `INSERT JSON`, which is parsed once.
+    public Map<String, @Nullable Bytes> jsonRow(Term text, Table table) {
+        if (jsonRow == null) {
+            Bytes value = text.evaluate(this);
+            jsonRow = JsonValues.parseRow(table, value == null ? "null" : value.utf8());
+        }
+        return jsonRow;
+    }
+
+    @Nullable Bytes column(Column column) { return row == null ? null : row.value(column); }
+
+    List<CellTimes> times(Column column) { return row == null ? List.of() : row.times(column); }
+
+    Aggregate aggregate(int index) { return aggregates.get(index); }
+
+    @Nullable Bytes bound(int marker) { return values.values().get(marker); }
+
+    boolean isUnset(int marker) { return Collections.binarySearch(values.unset(), marker) >= 0; }
+}

@@ -1,0 +1,39 @@
+package io.capstan.cql.term;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.type.CqlType;
+import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.Validation;
+import static io.capstan.cql.error.CqlException.invalid;
+/// A value that is computed when its statement runs.
+public sealed interface Term {
+    CqlType type();
+
+    @Nullable Bytes evaluate(Scope scope);
+
+    /// Only a bind marker can be unset; evaluating it is then an error.
+    default boolean isUnset(Scope scope) { return false; }
+
+    record Constant(CqlType type, @Nullable Bytes value) implements Term {
+        @Override public @Nullable Bytes evaluate(Scope scope) { return value; }
+    }
+
+    record Bound(CqlType type, int marker, String name) implements Term {
+        @Override public @Nullable Bytes evaluate(Scope scope) {
+            if (isUnset(scope)) throw invalid("Invalid unset value for column {}", name);
+            Bytes value = scope.bound(marker);
+            return value == null ? null : Validation.validate(type, value);
+        }
+
+        @Override public boolean isUnset(Scope scope) { return scope.isUnset(marker); }
+    }
+
+    /// How a [Computed] term gets its value.
+    interface Formula {
+        @Nullable Bytes apply(Scope scope);
+    }
+
+    record Computed(CqlType type, Formula formula) implements Term {
+        @Override public @Nullable Bytes evaluate(Scope scope) { return formula.apply(scope); }
+    }
+}
