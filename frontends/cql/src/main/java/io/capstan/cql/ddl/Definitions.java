@@ -32,7 +32,7 @@ public final class Definitions {
     private final List<String> dataCenters;
     private final Bytes newId;
 
-    /// `newId` is a UUID for a table, if one is created.
+    /// `newId` is a random UUID for a table or index, if one is created.
     public Definitions(Schema schema, List<String> dataCenters, Bytes newId) {
         this.schema = schema;
         this.dataCenters = dataCenters;
@@ -70,7 +70,7 @@ public final class Definitions {
             case CreateType it -> keyspace == null ? missing(false, "Keyspace", name) : UserTypes.create(it, keyspace);
             case AlterType it -> UserTypes.alter(it, keyspace);
             case DropType it -> UserTypes.drop(it, keyspace);
-            case CreateIndex it -> keyspace == null ? missing(false, "Keyspace", name) : Indexes.create(it, keyspace);
+            case CreateIndex it -> keyspace == null ? missing(false, "Keyspace", name) : Indexes.create(it, keyspace, newId);
             case DropIndex it -> Indexes.drop(it, keyspace);
         };
     }

@@ -1,5 +1,6 @@
 package io.capstan.cql.ddl;
 
+import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.type.CqlType;
@@ -20,7 +21,7 @@ import io.capstan.cql.schema.Index.Part;
 final class Indexes {
     private Indexes() {}
 
-    static @Nullable SchemaChange create(Definition.CreateIndex statement, Keyspace keyspace) {
+    static @Nullable SchemaChange create(Definition.CreateIndex statement, Keyspace keyspace, Bytes id) {
         Table table = keyspace.tables().get(statement.table().name());
         if (table == null) return Definitions.missing(false, "Table", statement.table().name());
         String given = statement.name();
@@ -36,7 +37,7 @@ final class Indexes {
         Column column = table.column(target.column());
         if (column == null) throw invalid("Column '{}' doesn't exist", target.column());
         checkColumn(table, column);
-        var index = new Index(table.nextId(), given == null ? freeName(keyspace, table, column) : given, column.id(), part(column, target.part()), attached, false);
+        var index = new Index(id.slice(0, 4), given == null ? freeName(keyspace, table, column) : given, column.id(), part(column, target.part()), attached, false);
         check(Definitions.isValidName(index.name()), "Illegal index name {}", index.name());
         for (Index other : table.indexes()) {
             if (other.column() != column.id() || other.part() != index.part() || other.attached() != attached) continue;

@@ -14,5 +14,5 @@ public record SchemaChange(Verb verb, Target target, String keyspace, String nam
 
     static SchemaChange of(Verb verb, Target target, String name, Keyspace after) { return new SchemaChange(verb, target, after.name(), name, after); }
 
-    static SchemaChange updated(Keyspace keyspace, Table table) { return of(Verb.UPDATED, Target.TABLE, table.name(), keyspace.withTable(table)); }
+    public static SchemaChange updated(Keyspace keyspace, Table table) { return of(Verb.UPDATED, Target.TABLE, table.name(), keyspace.withTable(table)); }
 }

@@ -1,5 +1,6 @@
 package io.capstan.cql.parser;
 
+import static io.capstan.cql.error.CqlException.invalid;
 import java.util.ArrayList;
 import io.capstan.cql.error.CqlException;
 import java.util.List;
@@ -18,6 +19,9 @@ final class Lexer {
     private static final List<Sort> CONSTANT_GROUPS = List.of(Sort.UUID, Sort.HEX, Sort.DURATION, Sort.FLOAT, Sort.INTEGER);
     private static final List<String> PAIRS = List.of("<=", ">=", "!=", "+=", "-=", "..");
 
+    /// A longer statement is refused, because the node does nothing else while it parses.
+    private static final int MAX_TOKENS = 200_000;
+
     private final String text;
     private final Matcher constant;
     private int at;
@@ -30,7 +34,10 @@ final class Lexer {
     static List<Token> split(String text) {
         var lexer = new Lexer(text);
         var tokens = new ArrayList<Token>();
-        do tokens.add(lexer.next()); while (tokens.getLast().sort() != Sort.END);
+        do {
+            if (tokens.size() == MAX_TOKENS) throw invalid("The statement has more than {} words and symbols; bind large values to markers", MAX_TOKENS);
+            tokens.add(lexer.next());
+        } while (tokens.getLast().sort() != Sort.END);
         return tokens;
     }
 

@@ -1,5 +1,8 @@
 package io.capstan.cql.row;
 
+import java.util.function.LongSupplier;
+import io.capstan.cql.type.Numbers;
+import java.util.function.Supplier;
 import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
@@ -17,23 +20,30 @@ import io.capstan.cql.schema.Table;
 import java.util.TreeMap;
 /// Describes tables and indexes to the store, and names them there.
 ///
-/// The name of a table ends with a part of its id. So a node that has not yet seen a table dropped
+/// A name ends with random digits, which `TRUNCATE` changes. So a node that has not yet seen a table dropped
 /// and created again cannot write the old columns into the new table.
 public final class Storage {
     public static final String PREFIX = "cql.";
-    /// Leaves room for the id, and for the number of an index, in the 63 characters of a name.
-    private static final int MAX_READABLE_LENGTH = 47;
+    /// Leaves room for the id in the 63 characters of a name.
+    private static final int MAX_READABLE_LENGTH = 53;
     /// A term is cut here. Rows are checked again, so a shared term only costs time.
     private static final int MAX_TERM_BYTES = 512;
 
     private Storage() {}
 
-    public static String newName(Table table) {
-        String readable = PREFIX + table.keyspace() + "." + table.name();
-        return readable.substring(0, Math.min(readable.length(), MAX_READABLE_LENGTH)) + "." + table.id().slice(0, 4).hex();
+    /// The table with empty storage under new names. Its indexes are complete from the start.
+    public static Table renew(Table table, LongSupplier random) {
+        Supplier<Bytes> id = () -> Numbers.ofInt((int) random.getAsLong());
+        List<Index> indexes = table.indexes().stream().map(index -> new Index(id.get(), index.name(), index.column(), index.part(), index.attached(), true)).toList();
+        return table.withStorage(readable(table) + "." + id.get().hex()).withIndexes(indexes);
     }
 
-    public static String name(Table table, Index index) { return table.storage() + ".i" + index.id(); }
+    public static String name(Table table, Index index) { return readable(table) + ".i" + index.id().hex(); }
+
+    private static String readable(Table table) {
+        String name = PREFIX + table.keyspace() + "." + table.name();
+        return name.substring(0, Math.min(name.length(), MAX_READABLE_LENGTH));
+    }
 
     /// The names of all the tables that hold the keyspace's rows and index entries.
     public static List<String> names(@Nullable Keyspace keyspace) {

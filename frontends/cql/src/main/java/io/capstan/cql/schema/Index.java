@@ -1,11 +1,12 @@
 package io.capstan.cql.schema;
 
+import io.capstan.core.Bytes;
 import io.capstan.cql.type.Identifiers;
 import java.util.Locale;
-/// A secondary index on the column with the id `column`. Its own `id` is taken from those of the columns.
+/// A secondary index on the column with the id `column`. Its own `id` is four random bytes.
 /// `attached` marks one that was created `USING 'sai'`, which also answers ranges.
 /// Until it is `built`, queries scan the table instead.
-public record Index(int id, String name, int column, Part part, boolean attached, boolean built) {
+public record Index(Bytes id, String name, int column, Part part, boolean attached, boolean built) {
     /// What of the column is indexed. The ordinals are stored.
     public enum Part { WHOLE, FULL, VALUES, KEYS, ENTRIES }
 

@@ -20,6 +20,5 @@ public record Schema(long version, SortedMap<String, Keyspace> keyspaces) {
         return table;
     }
 
-    /// The next version, in which the keyspace is replaced, or dropped if it is null.
-    public Schema next(String name, @Nullable Keyspace keyspace) { return new Schema(version + 1, Keyspace.changed(keyspaces, name, keyspace)); }
+    
 }

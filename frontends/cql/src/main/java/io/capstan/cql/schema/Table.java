@@ -40,7 +40,7 @@ public final class Table {
         this.storage = storage;
         List<Column> columns = parts.columns.stream().sorted(SELECTED_ORDER).toList();
         this.parts = new Parts(columns, parts.dropped, parts.indexes, parts.options);
-        this.nextId = Stream.concat(columns.stream().map(Column::id), parts.indexes.stream().map(Index::id)).reduce(nextId - 1, Math::max) + 1;
+        this.nextId = columns.stream().map(Column::id).reduce(nextId - 1, Math::max) + 1;
         partitionKey = columns.stream().filter(Column::isPartitionKey).toList();
         clustering = columns.stream().filter(Column::isClustering).toList();
         for (Column column : columns) byName.put(column.name(), column);
@@ -59,7 +59,7 @@ public final class Table {
 
     public boolean isSystem() { return storage.isEmpty(); }
 
-    /// Greater than the id of every column and index that the table ever had.
+    /// Greater than the id of every column that the table ever had.
     public int nextId() { return nextId; }
 
     /// In the order of `SELECT *`.

@@ -22,7 +22,7 @@ public final class StoreErrors {
         }
     }
 
-    private static CqlException timedOut(StoreOutcome.Timeout timeout) {
+    public static CqlException timedOut(StoreOutcome.Timeout timeout) {
         var details = new BodyWriter().int16(timeout.level().ordinal()).int32(timeout.received()).int32(timeout.required());
         if (timeout.step() == StoreOutcome.Step.READ) return new CqlException(ErrorKind.READ_TIMEOUT, "Operation timed out: " + timeout.reason(), details.int8(0).toBytes());
         return new CqlException(ErrorKind.WRITE_TIMEOUT, "Operation timed out, and may take effect or not: " + timeout.reason(), details.string(timeout.step().name()).toBytes());

@@ -1,0 +1,34 @@
+package io.capstan.cql;
+
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.cql.session.CqlNode;
+import io.capstan.serving.Gateway;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.session.GatewaySession;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.cql.catalog.SchemaRows;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.cql.store.ClusterRowStore;
+
+/// Serves Cassandra's native protocol, version 4, on one node.
+public final class CqlGateway implements Gateway.OverTcp {
+    private final ClusterRowStore store;
+    private final CqlNode sessions;
+
+    public CqlGateway(GatewayNode node) {
+        store = new ClusterRowStore(node);
+        sessions = new CqlNode(node, store);
+    }
+
+    /// Adds the shard programs that the gateway calls.
+    public static ShardPrograms register(ShardPrograms programs) { return SchemaRows.register(programs); }
+
+    @Override public void start() {
+        store.start();
+        sessions.start();
+    }
+
+    @Override public void stop() { sessions.stop(); }
+
+    @Override public GatewaySession open(ClientConnection connection, RemoteClient client) { return sessions.open(connection, client); }
+}
