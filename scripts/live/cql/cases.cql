@@ -1,0 +1,357 @@
+-- Statements that the generator does not make: the schema, functions, and mistakes. One on a line.
+SELECT * FROM t
+USE nowhere
+CREATE KEYSPACE cases WITH durable_writes = true
+CREATE KEYSPACE cases WITH replication = {'replication_factor': 1}
+CREATE KEYSPACE cases WITH replication = {'class': 'Nothing'}
+CREATE KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 'x'}
+CREATE KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': -1}
+CREATE KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1, 'other': 2}
+CREATE KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'mars': 1}
+CREATE KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1} AND colour = 'red'
+CREATE KEYSPACE "no-dash" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
+CREATE KEYSPACE a234567890123456789012345678901234567890123456789 WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
+CREATE KEYSPACE system WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
+CREATE KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 1}
+CREATE KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
+CREATE KEYSPACE IF NOT EXISTS cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
+SELECT * FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH durable_writes = false
+ALTER KEYSPACE nowhere WITH durable_writes = false
+ALTER KEYSPACE IF EXISTS nowhere WITH durable_writes = false
+DROP KEYSPACE nowhere
+DROP KEYSPACE IF EXISTS nowhere
+DROP KEYSPACE system
+DROP TABLE system.local
+CREATE TABLE system.mine (k int PRIMARY KEY)
+INSERT INTO system_schema.keyspaces (keyspace_name) VALUES ('x')
+USE cases
+SELECT * FROM nowhere.t
+SELECT * FROM t
+CREATE TABLE nowhere.t (k int PRIMARY KEY)
+CREATE TABLE t (k int)
+CREATE TABLE t (k int PRIMARY KEY, v int PRIMARY KEY)
+CREATE TABLE t (k int PRIMARY KEY, k text)
+CREATE TABLE t (k int, PRIMARY KEY (x))
+CREATE TABLE t (k int, PRIMARY KEY (k, k))
+CREATE TABLE t (k set<int> PRIMARY KEY)
+CREATE TABLE t (k counter PRIMARY KEY)
+CREATE TABLE t (k frozen<list<duration>> PRIMARY KEY)
+CREATE TABLE t (k int static PRIMARY KEY)
+CREATE TABLE t (k int PRIMARY KEY, s int static)
+CREATE TABLE t (k int PRIMARY KEY, a counter, b int)
+CREATE TABLE t (k int PRIMARY KEY, a counter) WITH default_time_to_live = 5
+CREATE TABLE t (k int PRIMARY KEY, a list<list<int>>)
+CREATE TABLE t (k int PRIMARY KEY, a list<counter>)
+CREATE TABLE t (k int PRIMARY KEY, a tuple<counter>)
+CREATE TABLE t (k int PRIMARY KEY, a set<duration>)
+CREATE TABLE t (k int PRIMARY KEY, a map<duration, int>)
+CREATE TABLE t (k int PRIMARY KEY, a frozen<int>)
+CREATE TABLE t (k int PRIMARY KEY, a nothing)
+CREATE TABLE t (k int PRIMARY KEY, a other.nothing)
+CREATE TABLE t (k int PRIMARY KEY, a vector<float, 0>)
+CREATE TABLE "a b" (k int PRIMARY KEY)
+CREATE TABLE t (k int, a int, b int, PRIMARY KEY (k, a, b)) WITH CLUSTERING ORDER BY (b DESC)
+CREATE TABLE t (k int, a int, b int, PRIMARY KEY (k, a, b)) WITH CLUSTERING ORDER BY (b DESC, a ASC)
+CREATE TABLE t (k int, a int, b int, PRIMARY KEY (k, a)) WITH CLUSTERING ORDER BY (a DESC, b ASC)
+CREATE TABLE t (k int PRIMARY KEY) WITH colour = 'red'
+CREATE TABLE t (k int PRIMARY KEY) WITH comment = 'a' AND comment = 'b'
+CREATE TABLE t (k int PRIMARY KEY) WITH gc_grace_seconds = -1
+CREATE TABLE t (k int PRIMARY KEY) WITH gc_grace_seconds = 'x'
+CREATE TABLE t (k int PRIMARY KEY) WITH default_time_to_live = 999999999
+CREATE TABLE t (k int PRIMARY KEY) WITH bloom_filter_fp_chance = 2
+CREATE TABLE t (k int PRIMARY KEY) WITH crc_check_chance = 2
+CREATE TABLE t (k int PRIMARY KEY) WITH min_index_interval = 4096
+CREATE TABLE t (k int PRIMARY KEY) WITH compaction = {'enabled': true}
+CREATE TABLE t (k int PRIMARY KEY) WITH compaction = {'class': 'Nothing'}
+CREATE TABLE t (k int PRIMARY KEY) WITH compression = {'class': 'Nothing'}
+CREATE TABLE t (k int PRIMARY KEY) WITH caching = {'keys': 'some'}
+CREATE TABLE t (k int PRIMARY KEY) WITH speculative_retry = 'often'
+CREATE TABLE t (k int PRIMARY KEY) WITH read_repair_chance = 0.1
+DROP TABLE IF EXISTS t
+CREATE TABLE tuned (k int PRIMARY KEY, "Mixed Case" text,) WITH comment = 'it''s' AND gc_grace_seconds = 5 AND compaction = {'class': 'LeveledCompactionStrategy'} AND compression = {'enabled': false} AND caching = {'keys': 'none'} AND speculative_retry = '95PERCENTILE' AND default_time_to_live = 250000
+SELECT additional_write_policy, allow_auto_snapshot, bloom_filter_fp_chance, caching, cdc, comment, compaction, compression, crc_check_chance, dclocal_read_repair_chance, default_time_to_live, extensions, flags, gc_grace_seconds, incremental_backups, memtable, read_repair, speculative_retry FROM system_schema.tables WHERE keyspace_name = 'cases'
+INSERT INTO tuned (k, "Mixed Case") VALUES (1, $$a 'b'$$)
+SELECT JSON k, "Mixed Case", ttl("Mixed Case") / 100000 FROM tuned
+SELECT "Other" FROM tuned
+CREATE TYPE address (street text, zip int, tags frozen<set<text>>)
+CREATE TYPE address (street text)
+CREATE TYPE IF NOT EXISTS address (street text)
+CREATE TYPE twice (a int, a int)
+CREATE TYPE counting (a counter)
+CREATE TYPE open (a address)
+CREATE TYPE person (name text, home frozen<address>, phones list<text>)
+CREATE TABLE t (k int PRIMARY KEY, p person)
+CREATE TABLE t (k int PRIMARY KEY, p list<address>)
+CREATE TABLE t (k address PRIMARY KEY)
+CREATE TABLE t (k int, c int, d text, s int static, v int, l list<int>, m map<text, int>, e set<int>, a address, p frozen<person>, u tuple<int, text>, f frozen<set<int>>, w vector<float, 2>, PRIMARY KEY (k, c, d)) WITH CLUSTERING ORDER BY (c DESC)
+CREATE TABLE t (k int PRIMARY KEY)
+INSERT INTO t (k, c, d, s, v, l, m, e, a, p, u, f, w) VALUES (1, 2, 'x', 3, 4, [1, 2], {'a': 1, 'b': 2}, {3, 1}, {zip: 5}, {name: 'n', home: {street: 's', tags: {'t'}}}, (1, 'u'), {}, [1.5, 2])
+SELECT * FROM t
+SELECT JSON * FROM t
+ALTER TYPE address ADD country text
+ALTER TYPE address ADD country text
+ALTER TYPE address ADD IF NOT EXISTS country text
+ALTER TYPE address ADD owner frozen<person>
+ALTER TYPE address RENAME zip TO code
+ALTER TYPE address RENAME zip TO code
+ALTER TYPE address RENAME code TO street
+ALTER TYPE address ALTER code TYPE blob
+ALTER TYPE nothing ADD a int
+ALTER TYPE IF EXISTS nothing ADD a int
+SELECT a, a.code, p.home.country, toJson(p), writetime(a), writetime(a.code), writetime(m['a']), ttl(e) FROM t
+SELECT * FROM system_schema.types WHERE keyspace_name = 'cases'
+DROP TYPE address
+DROP TYPE person
+DROP TYPE nothing
+ALTER TABLE t ADD v int
+ALTER TABLE t ADD IF NOT EXISTS v int
+ALTER TABLE t ADD (x int, y text static)
+ALTER TABLE t ADD n counter
+ALTER TABLE t DROP k
+ALTER TABLE t DROP nothing
+ALTER TABLE t DROP a
+ALTER TABLE t DROP (x, y)
+ALTER TABLE t ADD x text
+ALTER TABLE t ADD y text
+ALTER TABLE t ADD x int
+ALTER TABLE t RENAME v TO z
+ALTER TABLE t RENAME c TO d
+ALTER TABLE t RENAME nothing TO z
+ALTER TABLE t ALTER v TYPE blob
+ALTER TABLE nothing ADD v int
+ALTER TABLE IF EXISTS nothing ADD v int
+ALTER TABLE t WITH comment = 'changed'
+DROP TABLE nothing
+TRUNCATE nothing
+CREATE INDEX ON t (k)
+CREATE INDEX ON t (nothing)
+CREATE INDEX ON nothing (v)
+CREATE INDEX ON t (f)
+CREATE INDEX ON t (full(l))
+CREATE INDEX ON t (keys(l))
+CREATE INDEX ON t (keys(v))
+CREATE INDEX ON t (a)
+CREATE INDEX ON t (v, x)
+CREATE INDEX by_v ON t (v)
+CREATE INDEX by_v ON t (x)
+CREATE INDEX ON t (v)
+CREATE INDEX IF NOT EXISTS ON t (v)
+CREATE INDEX ON t (entries(m))
+CREATE INDEX ON t (x) USING 'sai'
+CREATE CUSTOM INDEX ON t (s) USING 'StorageAttachedIndex'
+SELECT k FROM t WHERE v = 4
+SELECT k FROM t WHERE m['a'] = 1
+SELECT k FROM t WHERE s > 1
+SELECT k FROM t WHERE s > 1 AND x = 1
+SELECT k FROM t WHERE s > 1 AND v = 4
+SELECT * FROM system_schema.indexes WHERE keyspace_name = 'cases'
+ALTER TABLE t DROP v
+DESCRIBE KEYSPACE
+DESCRIBE ONLY KEYSPACE cases
+DESCRIBE TABLES
+DESCRIBE TYPES
+DESCRIBE TYPE person
+DESCRIBE INDEX by_v
+DESCRIBE by_v
+DESCRIBE cases.tuned
+DESCRIBE TABLE nothing
+DESCRIBE TYPE nothing
+DESCRIBE INDEX nothing
+DESCRIBE KEYSPACE nothing
+DESCRIBE nothing
+DROP INDEX by_v
+DROP INDEX by_v
+DROP INDEX IF EXISTS by_v
+SELECT k FROM t WHERE v = 4
+SELECT k FROM t WHERE v != 4
+SELECT k FROM t WHERE v IS NOT NULL
+SELECT k FROM t WHERE d LIKE 'x%'
+SELECT k FROM t WHERE k = 1 AND k = 1
+SELECT k FROM t WHERE k = 1 AND c > 1 AND c > 2
+SELECT k FROM t WHERE k = 1 AND c > 1 AND c = 2
+SELECT k FROM t WHERE k = 1 AND (d, c) > ('a', 1)
+SELECT k FROM t WHERE k = 1 AND (c, c) > (1, 1)
+SELECT k FROM t WHERE (k, c) = (1, 1)
+SELECT k FROM t WHERE k = 1 AND (c, d) > (1)
+SELECT k FROM t WHERE k = 1 AND (c, d) > (1, 'a', 2)
+SELECT k FROM t WHERE k = 1 AND (c, d) = (1, null)
+SELECT k FROM t WHERE k = 1 AND (c, d) > (1, 'a') AND d < 'z'
+SELECT k FROM t WHERE (k = 1) AND (c = 2)
+SELECT k FROM t WHERE token(c) > 0
+SELECT k FROM t WHERE token(k, c) > 0
+SELECT k FROM t WHERE token(k) > 0 AND token(k) = 0
+SELECT k FROM t WHERE token(k) = token(1)
+SELECT k FROM t WHERE token(k) <= token(1) AND k IN (1, 2)
+SELECT k FROM t WHERE token(k) > -9223372036854775808 AND token(k) <= -9223372036854775808
+SELECT k FROM t WHERE token(k) > 'a'
+SELECT k FROM t WHERE l = [1] ALLOW FILTERING
+SELECT k FROM t WHERE l[0] = 1 ALLOW FILTERING
+SELECT k FROM t WHERE m['a'] > 1 ALLOW FILTERING
+SELECT k FROM t WHERE v CONTAINS 1 ALLOW FILTERING
+SELECT k FROM t WHERE l CONTAINS KEY 1 ALLOW FILTERING
+SELECT k FROM t WHERE k = 1 ORDER BY v
+SELECT k FROM t WHERE k = 1 ORDER BY d
+SELECT k FROM t GROUP BY v
+SELECT k FROM t GROUP BY c
+SELECT k FROM t GROUP BY k, d
+SELECT v AS z FROM t WHERE z = 1
+SELECT DISTINCT v FROM t
+SELECT DISTINCT s FROM t
+SELECT k FROM t LIMIT -1
+SELECT k FROM t LIMIT 99999999999
+SELECT k FROM t PER PARTITION LIMIT 0
+SELECT k FROM t WHERE k = ?
+SELECT writetime(k) FROM t
+SELECT ttl(c) FROM t
+SELECT l[0] FROM t
+SELECT v[0] FROM t
+SELECT v.x FROM t
+SELECT a.nothing FROM t
+SELECT m['a'], m['a'..], e[1], f[..2], (m)['b'] FROM t
+SELECT 1 FROM t
+SELECT 'a' FROM t
+SELECT [1] FROM t
+SELECT (int) 1, (text) 'a', (list<int>) [1], (int) null FROM t
+SELECT [k, c], {k, c}, {k: d}, (k, d), (v), [v, 7] FROM t
+SELECT count(1), count(*), count(v), COUNT(l), max(l) FROM t
+SELECT max(max(v)) FROM t
+SELECT sum(d) FROM t
+SELECT nothing(v) FROM t
+SELECT cases.nothing(v) FROM t
+SELECT system.token(k), token(7) FROM t
+SELECT token(k, c) FROM t
+SELECT token(d) FROM t
+SELECT CAST(l AS text) FROM t
+SELECT CAST(d AS int) FROM t
+SELECT CAST(v AS int), CAST(CAST(v AS double) AS text) FROM t
+SELECT v + d FROM t
+SELECT d + d, d + 'y' FROM t
+SELECT v / 0 FROM t
+SELECT -d FROM t
+SELECT v + 1 * 2, (v + 1) * 2, v - -1, v-1, -(v + 1), 1 + 2, 1.5 * 2 FROM t
+SELECT exp(v), log(v), log10(v), round(v), round(1.5), abs(-2), exp((float) 1), log((double) 8) FROM t
+SELECT minTimeuuid('2020-01-01'), max_timeuuid('2020-01-01 00:00:00+0100'), toTimestamp(minTimeuuid(0)), toDate(maxTimeuuid(86400000)) FROM t
+SELECT floor((timestamp) '2020-05-17 10:11:12', 2h), floor((date) '2020-05-17', 2mo), floor((time) '10:11:12', 5m), floor((timestamp) '2020-05-17', 1y, '2001-02-03') FROM t
+SELECT (timestamp) '2020-01-31' + 1mo, (date) '2020-01-31' - 1y2d FROM t
+SELECT (date) '2020-01-31' + 1h FROM t
+SELECT (duration) 1y2mo3w4d5h6m7s8ms9us10ns, (duration) P1Y2M3DT4H5M6S, (duration) P2W, (duration) P0001-02-03T04:05:06, toJson((duration) -90m) FROM t
+SELECT (duration) 1d1y FROM t
+SELECT (duration) 1d1d FROM t
+SELECT (float) NaN, (double) -Infinity, (double) 1e3, (decimal) 1.50, (float) 1, toJson((double) NaN) FROM t
+SELECT (tinyint) 128 FROM t
+SELECT (smallint) 32768 FROM t
+SELECT (int) 2147483648 FROM t
+SELECT (bigint) 9223372036854775808 FROM t
+SELECT (ascii) 'é' FROM t
+SELECT (blob) 0x1 FROM t
+SELECT (date) '2020-02-30' FROM t
+SELECT (date) 2147483648, (time) 5, (timestamp) -1, (timestamp) '1', (timestamp) '2020-01-01 10:00 UTC', (timestamp) '2020-01-01T10:00:00.5Z' FROM t
+SELECT (time) '24:00:00' FROM t
+SELECT (timestamp) 'yesterday' FROM t
+SELECT (timeuuid) f47ac10b-58cc-4372-a567-0e02b2c3d479 FROM t
+SELECT blobAsInt(0x01) FROM t
+SELECT blob_as_int(0x), intAsBlob(1), textAsBlob(d), bigintAsBlob(1) FROM t
+SELECT intAsBlob(d) FROM t
+SELECT now(1) FROM t
+SELECT dateOf(now()) FROM t
+SELECT map_values(m), collection_sum(e), collection_avg(l), collection_min([3, 2]), collection_count(f) FROM t
+SELECT map_keys(l) FROM t
+SELECT collection_sum(m) FROM t
+SELECT fromJson('1') FROM t
+SELECT similarity_cosine(w, [1, 1]), similarity_euclidean(w, [1, 1]), similarity_dot_product(w, w) FROM t
+SELECT mask_null(v), mask_default(d), mask_default(v), mask_replace(v, 7), mask_inner('secret', 1, 2), mask_outer('secret', 1, 2, '#'), mask_hash(d) FROM t
+INSERT INTO t (k, c) VALUES (1)
+INSERT INTO t (k, c, d, k) VALUES (1, 1, 'a', 1)
+INSERT INTO t (k, c, v) VALUES (1, 1, 1)
+INSERT INTO t (k) VALUES (1)
+INSERT INTO t (k, c, d, nothing) VALUES (1, 1, 'a', 1)
+INSERT INTO t (k, c, d, v) VALUES (1, 1, 'a', now())
+INSERT INTO t (k, c, d, v) VALUES (1, 1, 'a', (text) 'a')
+INSERT INTO t (k, c, d, v) VALUES (1 + 1, 2 * 3, 'a' + 'b', -(3 % 2))
+INSERT INTO t (k, c, d, v, l) VALUES (3, 1, 'a', fromJson('5'), fromJson('[1, 2]'))
+INSERT INTO t (k, c, d, l) VALUES (1, 1, 'a', [1, null])
+INSERT INTO t (k, c, d, m) VALUES (1, 1, 'a', {1: 1})
+INSERT INTO t (k, c, d, e) VALUES (1, 1, 'a', {'a'})
+INSERT INTO t (k, c, d, a) VALUES (1, 1, 'a', {nothing: 1})
+INSERT INTO t (k, c, d, a) VALUES (1, 1, 'a', {street: 1})
+INSERT INTO t (k, c, d, u) VALUES (1, 1, 'a', (1))
+INSERT INTO t (k, c, d, w) VALUES (1, 1, 'a', [1])
+INSERT INTO t (k, c, d) VALUES (1, 1, 'a') USING TTL -1
+INSERT INTO t (k, c, d) VALUES (1, 1, 'a') USING TTL 630720001
+INSERT INTO t (k, c, d) VALUES (1, 1, 'a') IF NOT EXISTS USING TIMESTAMP 1
+INSERT INTO t JSON 'null'
+INSERT INTO t JSON '{"k": 1}'
+INSERT INTO t JSON '{"c": 1, "d": "a"}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": "a", "nothing": 1}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": 1}'
+INSERT INTO t JSON '{"k": 1.5, "c": 1, "d": "a"}'
+INSERT INTO t JSON '{"k": true, "c": 1, "d": "a"}'
+INSERT INTO t JSON '{"k": "x", "c": 1, "d": "a"}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": "a", "l": 1}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": "a", "l": [null]}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": "a", "m": [1]}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": "a", "m": {"a": null}}'
+INSERT INTO t JSON '{"k": 1, "c": 1, "d": "a", "u": [1]}'
+INSERT INTO t JSON '{"K": "4", "c": 1, "d": "a", "l": "[7]", "a": {"STREET": "s"}}'
+UPDATE t SET k = 1 WHERE k = 1 AND c = 1 AND d = 'a'
+UPDATE t SET v = 1, v = 2 WHERE k = 1 AND c = 1 AND d = 'a'
+UPDATE t SET v = v + 1 WHERE k = 1 AND c = 1 AND d = 'a'
+UPDATE t SET v = x + 1 WHERE k = 1 AND c = 1 AND d = 'a'
+UPDATE t SET l += [5], e -= {1}, m += {'z': 1} WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET l[9] = 1 WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET e[1] = 1 WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET f = f + {1} WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET p.name = 'a' WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET a.nothing = 'a' WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET v.x = 1 WHERE k = 1 AND c = 2 AND d = 'x'
+UPDATE t SET v = 1 WHERE k = 1 AND c > 1 AND d = 'a'
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d > 'a'
+UPDATE t SET v = 1 WHERE k > 1 AND c = 1 AND d = 'a'
+UPDATE t SET v = 1 WHERE token(k) = 1 AND c = 1 AND d = 'a'
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' AND v = 1
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' AND l CONTAINS 1
+UPDATE t SET v = 1 WHERE k = 1 AND (c, d) = (7, 'a')
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF k = 1
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF e[1] = 1
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v[1] = 1
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v CONTAINS 1
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v IN ()
+UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF l[-1] = 1
+UPDATE t SET v = 1 WHERE k = 1 AND c = 2 AND d = 'x' IF m CONTAINS KEY 'q'
+DELETE k FROM t WHERE k = 1
+DELETE v FROM t WHERE k = 1
+DELETE FROM t WHERE c = 1
+DELETE FROM t WHERE k = 1 AND d = 'a'
+DELETE FROM t WHERE k = 1 IF EXISTS
+DELETE FROM t WHERE k = 1 IF v = 1
+DELETE FROM t WHERE k = 1 IF s = 77
+BEGIN BATCH APPLY BATCH
+BEGIN BATCH USING TTL 1 DELETE FROM t WHERE k = 9 APPLY BATCH
+BEGIN COUNTER BATCH DELETE FROM t WHERE k = 9 APPLY BATCH
+BEGIN BATCH DELETE FROM t WHERE k = 9 DELETE FROM tuned WHERE k = 9 IF EXISTS APPLY BATCH
+SELECT * FROM t
+CREATE TABLE n (k text PRIMARY KEY, a counter)
+INSERT INTO n (k, a) VALUES ('a', 1)
+UPDATE n SET a = 1 WHERE k = 'a'
+UPDATE n SET a = a + 1 WHERE k = ''
+UPDATE n SET a = a + 1 WHERE k = 'a' IF a = 1
+UPDATE n SET a += 5 WHERE k = 'a'
+UPDATE n SET a = a -2 WHERE k IN ('a', 'b')
+BEGIN BATCH UPDATE n SET a += 5 WHERE k = 'a' APPLY BATCH
+BEGIN UNLOGGED BATCH UPDATE n SET a += 5 WHERE k = 'a'; DELETE FROM t WHERE k = 9 APPLY BATCH
+ALTER TABLE n ADD b int
+CREATE INDEX ON n (a)
+SELECT k, a, a + 1, CAST(a AS text) FROM n WHERE a > 0 ALLOW FILTERING
+DELETE a FROM n WHERE k = 'b'
+SELECT sum(a), avg(a) FROM n
+SELECT * FROM n WHERE k = ''
+CREATE TABLE scales (k int, c decimal, e set<decimal>, m map<decimal, int>, PRIMARY KEY (k, c))
+INSERT INTO scales (k, c, e, m) VALUES (1, 1.50, {2.500, 1e2}, {0.10: 1})
+SELECT * FROM scales WHERE k = 1 AND c = 1.5
+CREATE TABLE series (k int, t timestamp, v int, PRIMARY KEY (k, t))
+BEGIN BATCH INSERT INTO series (k, t, v) VALUES (1, 1000, 1) INSERT INTO series (k, t, v) VALUES (1, 2000, 2) INSERT INTO series (k, t, v) VALUES (1, 61000, 3) APPLY BATCH
+SELECT floor(t, 1m), sum(v) FROM series GROUP BY k, floor(t, 1m)
+select /* a comment */ V from CASES.Series where K = 1 limit 1; -- another
+SELEC 1
+DROP KEYSPACE cases

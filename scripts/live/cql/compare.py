@@ -1,0 +1,64 @@
+"""Runs a stream of statements, and records its answers or compares them with those recorded.
+
+compare.py record|compare ADDRESS ANSWERS SEED|FILE [COUNT]
+
+A file has one statement on a line. Columns, types, rows, bind markers, error codes and messages must be equal, except as
+differences.py lists.
+"""
+import collections
+import gzip
+import json
+import sys
+import time
+
+import differences
+from native import Connection
+from statements import Statement, generate
+
+SHOWN = 40
+
+
+def read(source, count):
+    if source.isdigit():
+        return generate(int(source), count)
+    with open(source) as lines:
+        return [Statement(line.strip()) for line in lines if line.strip() and not line.startswith("--")]
+
+
+def answers(address, stream, waits_for_indexes):
+    connection = Connection(address)
+    for number, statement in enumerate(stream):
+        answer = connection.run(*statement, timestamp=1000 + 10 * number)
+        if waits_for_indexes and " INDEX " in statement.text and statement.text.startswith("CREATE") and "error" not in answer:
+            time.sleep(1)
+        yield answer
+
+
+def compare(stream, expected, actual):
+    tally = collections.Counter()
+    for number, (statement, theirs, ours) in enumerate(zip(stream, expected, actual, strict=True)):
+        reason = ("same error" if "error" in ours else "same result") if theirs == ours else differences.explain(statement, theirs, ours)
+        tally[reason or "UNEXPLAINED"] += 1
+        if not reason and tally["UNEXPLAINED"] <= SHOWN:
+            keys = [key for key in {**theirs, **ours} if theirs.get(key) != ours.get(key)]
+            print(f"{number}: {statement}")
+            for name, answer in ("Cassandra", theirs), ("Capstan", ours):
+                print(f"    {name:9} {str({key: answer.get(key) for key in keys})[:600]}")
+    for reason, count in tally.most_common():
+        print(f"{count:6}  {reason}")
+    return tally["UNEXPLAINED"] == 0
+
+
+def main(mode, address, path, source, count="20000"):
+    stream = read(source, int(count))
+    if mode == "record":
+        recorded = list(answers(address, stream, True))
+        with gzip.open(path, "wt") as file:
+            json.dump(recorded, file)
+        return
+    with gzip.open(path, "rt") as file:
+        sys.exit(0 if compare(stream, json.load(file), answers(address, stream, False)) else 1)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
