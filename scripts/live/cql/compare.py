@@ -34,16 +34,27 @@ def answers(address, stream, waits_for_indexes):
         yield answer
 
 
+def first_difference(theirs, ours):
+    if isinstance(theirs, dict) and theirs.keys() == ours.keys():
+        theirs, ours = ([answer[key] for key in sorted(answer)] for answer in (theirs, ours))
+    if isinstance(theirs, list) and isinstance(ours, list) and len(theirs) == len(ours):
+        return next(first_difference(one, other) for one, other in zip(theirs, ours) if one != other)
+    if isinstance(theirs, str) and isinstance(ours, str):
+        start = max(0, len(os.path.commonprefix([theirs, ours])) - 80)
+        return repr(theirs[start:]), repr(ours[start:])
+    if isinstance(theirs, list) and isinstance(ours, list):
+        return f"{len(theirs)} rows: {theirs}", f"{len(ours)} rows: {ours}"
+    return repr(theirs), repr(ours)
+
+
 def compare(stream, expected, actual):
     tally = collections.Counter()
     for number, (statement, theirs, ours) in enumerate(zip(stream, expected, actual, strict=True)):
         reason = ("same error" if "error" in ours else "same result") if theirs == ours else differences.explain(statement, theirs, ours)
         tally[reason or "UNEXPLAINED"] += 1
         if not reason and tally["UNEXPLAINED"] <= SHOWN:
-            keys = [key for key in {**theirs, **ours} if theirs.get(key) != ours.get(key)]
             print(f"{number}: {statement}")
-            for name, answer in ("Cassandra", theirs), ("Capstan", ours):
-                print(f"    {name:9} {str({key: answer.get(key) for key in keys})[:600]}")
+            print("    Cassandra {!s:.300}\n    Capstan   {!s:.300}".format(*first_difference(theirs, ours)))
     for reason, count in tally.most_common():
         print(f"{count:6}  {reason}")
     return tally["UNEXPLAINED"] == 0

@@ -213,7 +213,7 @@ class Table:
         forms = [name, name, f"{name} AS other", f"toJson({name})", f"token({names(self.partition)})"]
         if column in self.others() and not self.counts:
             forms += [f"ttl({name}) / 100000"] * (not kind.has_cells) + [f"writetime({name})", f"maxwritetime({name})"] * (not self.conditional)
-        if not kind.parts:
+        if not kind.parts and (kind.kind not in ("blob", "duration") or self.chance(0.1)):
             forms += [f"CAST({name} AS text)", f"blobAs{kind.kind}({kind.kind}_as_blob({name}))"]
         if kind.kind in NUMBERS:
             operand = self.random.choice([c.name for c in self.keys() + self.others() if c.type.kind in NUMBERS] + ["2", "1.5", "(bigint) 3"])
@@ -245,7 +245,7 @@ class Table:
         where = [self.equal(c, 0.2) for c in self.partition] if named else []
         if not named and self.chance(0.3):
             where += [f"token({names(self.partition)}) {self.random.choice(operators)} " + self.random.choice(
-                ["token" + Type("tuple", [c.type for c in self.partition]).pick(self.random, 2).literal, str(self.random.randrange(-2 ** 63, 2 ** 63))])
+                [f"token({', '.join(c.type.pick(self.random, 2).literal for c in self.partition)})", str(self.random.randrange(-2 ** 63, 2 ** 63))])
                 for operators in self.some([SLICES[:2], SLICES[2:]])]
         if (named or filtering) and self.chance(0.1 if "DISTINCT" in selectors else 0.7):
             where += self.clustering_relations(0.2 if filtering else 0.03)

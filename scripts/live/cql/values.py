@@ -95,7 +95,8 @@ class Type:
                 return Value("(" + ", ".join(item.literal for item in items) + ")", data, [item.json for item in items])
             named = list(zip(self.fields, items))
             return Value("{" + ", ".join(f"{name}: {item.literal}" for name, item in named) + "}", data, {name: item.json for name, item in named})
-        entries = [[part.pick(random, among) for part in self.parts] for _ in range(random.choice([0, 1, 1, 2] if among else [0, 1, 2, 2, 3]))]
+        least = 1 if self.kind == "map" and self.frozen else 0  # Cassandra fails on {} in a descending column.
+        entries = [[part.pick(random, among) for part in self.parts] for _ in range(random.choice([least, 1, 1, 2] if among else [least, 1, 2, 2, 3]))]
         if self.kind != "list":
             entries = list({entry[0].data: entry for entry in entries}.values())
         text = ", ".join(": ".join(item.literal for item in entry) for entry in entries)

@@ -1,5 +1,7 @@
 package io.capstan.cql.ddl;
 
+import io.capstan.cql.schema.KeyspaceCodec;
+import static io.capstan.cql.error.CqlException.invalid;
 import java.util.function.BiFunction;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
@@ -25,7 +27,7 @@ import io.capstan.cql.syntax.Definition.*;
 public final class Definitions {
     private static final Pattern NAME = Pattern.compile("\\w+");
     private static final int MAX_KEYSPACE_NAME = 48;
-    private static final int MAX_TABLE_NAME = 222;
+    static final int MAX_TABLE_NAME = 222;
     private static final String LOCATOR = "org.apache.cassandra.locator.";
 
     private final Schema schema;
@@ -56,10 +58,16 @@ public final class Definitions {
         };
     }
 
-    /// Null if `IF EXISTS` or `IF NOT EXISTS` leaves nothing to do. A new table has no storage yet.
+    /// Null if the statement changes nothing. A new table has no storage yet.
     public @Nullable SchemaChange apply(Definition definition) {
         String name = subject(definition).requireKeyspace();
-        Keyspace keyspace = schema.keyspace(name);
+        Keyspace before = schema.keyspace(name);
+        SchemaChange change = change(definition, name, before);
+        if (change == null || before == null || change.after() == null) return change;
+        return KeyspaceCodec.encode(before).equals(KeyspaceCodec.encode(change.after())) ? null : change;
+    }
+
+    private @Nullable SchemaChange change(Definition definition, String name, @Nullable Keyspace keyspace) {
         return switch (definition) {
             case CreateKeyspace it -> createKeyspace(it, keyspace != null);
             case AlterKeyspace it -> keyspace == null ? missing(it.lenient(), "Keyspace", name) : alterKeyspace(it, keyspace);
@@ -95,9 +103,10 @@ public final class Definitions {
 
     private @Nullable SchemaChange createKeyspace(CreateKeyspace statement, boolean exists) {
         String name = statement.name();
-        check(name.length() <= MAX_KEYSPACE_NAME && isValidName(name), "Keyspace name must not be empty, more than {} characters long, or contain non-alphanumeric-underscore characters (got \"{}\")", MAX_KEYSPACE_NAME, name);
+        check(name.length() <= MAX_KEYSPACE_NAME, "Keyspace name must not be more than {} characters long (got {} characters for \"{}\")", MAX_KEYSPACE_NAME, name.length(), name);
+        check(isValidName(name), "Keyspace name must not be empty and must contain alphanumeric or underscore characters only (got \"{}\")", name);
         Keyspace created = configure(new Keyspace(name, new TreeMap<>(), true, new TreeMap<>(), new TreeMap<>()), statement.properties());
-        if (created.replication().isEmpty()) throw CqlException.configuration("Missing mandatory option 'replication'");
+        if (created.replication().isEmpty()) throw invalid("Missing mandatory option 'replication'");
         if (exists && !statement.lenient()) throw alreadyExists(name, "");
         return exists ? null : SchemaChange.of(Verb.CREATED, Target.KEYSPACE, "", created);
     }
@@ -133,7 +142,8 @@ public final class Definitions {
             if (simple ? !option.getKey().equals("replication_factor") : !dataCenters.contains(option.getKey())) {
                 throw CqlException.configuration("Unrecognized strategy option {" + option.getKey() + "} passed to {} for keyspace {}", strategy.substring(LOCATOR.length()), keyspace);
             }
-            if (!option.getValue().matches("\\d{1,4}")) throw CqlException.configuration("Replication factor must be numeric and non-negative; found {}", option.getValue());
+            if (!option.getValue().matches("-?\\d{1,6}")) throw CqlException.configuration("For input string: \"{}\"", option.getValue());
+            if (option.getValue().startsWith("-")) throw CqlException.configuration("Replication factor must be non-negative, found {}", option.getValue());
         }
         options.put("class", strategy);
         return options;

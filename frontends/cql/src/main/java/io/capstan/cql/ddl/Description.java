@@ -61,13 +61,13 @@ public record Description(String keyspace, String type, String name, String stat
 
     public static Description of(Table table, Index index) {
         String head = (index.attached() ? "CREATE CUSTOM INDEX " : "CREATE INDEX ") + quote(index.name());
-        return new Description(table.keyspace(), "index", index.name(), head + " ON " + table + " (" + index.target(table) + (index.attached() ? ") USING 'sai';" : ");"));
+        return new Description(table.keyspace(), "index", index.name(), head + " ON " + table + " (" + index.target(table) + (index.attached() ? ") USING '" + index.attachedAs() + "';" : ");"));
     }
 
     private static String columns(Table table) {
         boolean simpleKey = table.partitionKey().size() == 1 && table.clustering().isEmpty();
         var text = new StringJoiner(",\n    ", " (\n    ", "\n)");
-        for (Column column : table.columns()) {
+        for (Column column : table.columns().stream().sorted(Comparator.comparing(Column::role).thenComparing(each -> each.type().isMultiCell())).toList()) {
             text.add(quote(column.name()) + " " + column.type() + (column.isStatic() ? " static" : simpleKey && column.isKey() ? " PRIMARY KEY" : ""));
         }
         if (simpleKey) return text.toString();

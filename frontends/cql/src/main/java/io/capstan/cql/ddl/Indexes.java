@@ -1,5 +1,6 @@
 package io.capstan.cql.ddl;
 
+import static java.util.Objects.requireNonNull;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.error.CqlException;
@@ -30,17 +31,16 @@ final class Indexes {
             return null;
         }
         check(!table.hasCounters(), "Secondary indexes on counter tables aren't supported");
-        boolean attached = isAttached(statement);
+        String attachedAs = isAttached(statement) ? requireNonNull(statement.using()) : "";
         check(!statement.targets().isEmpty(), "Only CUSTOM indexes can be created without specifying a target column");
         check(statement.targets().size() == 1, "Only CUSTOM indexes support multiple columns");
         Definition.IndexTarget target = statement.targets().getFirst();
-        Column column = table.column(target.column());
-        if (column == null) throw invalid("Column '{}' doesn't exist", target.column());
+        Column column = table.require(target.column());
         checkColumn(table, column);
-        var index = new Index(id.slice(0, 4), given == null ? freeName(keyspace, table, column) : given, column.id(), part(column, target.part()), attached, false);
+        var index = new Index(id.slice(0, 4), given == null ? freeName(keyspace, table, column) : given, column.id(), part(column, target.part()), attachedAs, false);
         check(Definitions.isValidName(index.name()), "Illegal index name {}", index.name());
         for (Index other : table.indexes()) {
-            if (other.column() != column.id() || other.part() != index.part() || other.attached() != attached) continue;
+            if (other.column() != column.id() || other.part() != index.part() || other.attached() != index.attached()) continue;
             check(statement.lenient(), "Index {} is a duplicate of existing index {}", index.name(), other.name());
             return null;
         }

@@ -17,6 +17,7 @@ import io.capstan.cql.syntax.Definition.Property;
 final class Options {
     private static final int MAX_TTL_SECONDS = 630_720_000;
     private static final int MAX_TEXT_LENGTH = 16_000;
+    private static final double LEAST_FALSE_POSITIVES = 6.71E-5;
     private static final Pattern POLICY = Pattern.compile("(?i)always|never|none|(m(in|ax)\\(.+,.+\\))|\\d+(\\.\\d+)?(ms|p|percentile)");
 
     private Options() {}
@@ -24,11 +25,12 @@ final class Options {
     static SortedMap<String, Property> merge(Map<String, Property> present, Map<String, Property> given) {
         var options = new TreeMap<>(present);
         given.forEach((name, value) -> {
-            if (name.equals("read_repair_chance") || name.equals("dclocal_read_repair_chance")) return;
+            
             TableOption option = Stream.of(TableOption.values()).filter(each -> each.toString().equals(name)).findFirst().orElseThrow(() -> CqlException.syntax("Unknown property '{}'", name));
             Scalar type = option.scalar();
             options.put(name, type == null ? new Definition.Entries(complete(option, new TreeMap<>(entries(name, value)))) : new Definition.Text(scalar(option, type, text(name, value))));
         });
+        if (present.isEmpty() && TableOption.COMPACTION.entries(options).toString().contains("Leveled")) options.putIfAbsent(TableOption.BLOOM_FILTER_FP_CHANCE.toString(), new Definition.Text("0.1"));
         int least = TableOption.MIN_INDEX_INTERVAL.number(options);
         int most = TableOption.MAX_INDEX_INTERVAL.number(options);
         require(most >= least, "max_index_interval must be greater than or equal to min_index_interval ({}) (got {})", least, most);
@@ -76,8 +78,8 @@ final class Options {
     }
 
     private static double chance(TableOption option, double value) {
-        boolean zeroAllowed = option == TableOption.CRC_CHECK_CHANCE;
-        require(value <= 1 && (zeroAllowed ? value >= 0 : value > 0), "{} must be larger than {}0 and less than or equal to 1.0 (got {})", option, zeroAllowed ? "or equal to " : "", value);
+        if (option == TableOption.CRC_CHECK_CHANCE) require(value >= 0 && value <= 1, "{} must be larger than or equal to 0 and smaller than or equal to 1.0 (got {})", option, value);
+        else require(value > LEAST_FALSE_POSITIVES && value <= 1, "{} must be larger than {} and less than or equal to 1.0 (got {})", option, LEAST_FALSE_POSITIVES, value);
         return value;
     }
 
@@ -85,9 +87,9 @@ final class Options {
         if (option == TableOption.CACHING) {
             entries.putIfAbsent("keys", "NONE");
             entries.putIfAbsent("rows_per_partition", "NONE");
-            entries.replaceAll((_, value) -> value.toUpperCase(Locale.ROOT));
             require(entries.size() == 2, "Invalid caching sub-options {}: only 'keys' and 'rows_per_partition' are allowed", entries.keySet());
-            entries.forEach((key, value) -> require(value.matches(key.equals("keys") ? "ALL|NONE" : "ALL|NONE|\\d+"), "Invalid value '{}' for caching sub-option '{}'", value, key));
+            entries.forEach((key, value) -> require(value.matches(key.equals("keys") ? "(?i)ALL|NONE" : "(?i)ALL|NONE|\\d+"), "Invalid value '{}' for caching sub-option '{}': only {} are allowed", value, key, key.equals("keys") ? "'ALL' and 'NONE'" : "'ALL', 'NONE', and integer values"));
+            entries.replaceAll((_, value) -> value.toUpperCase(Locale.ROOT));
         } else if (option == TableOption.COMPACTION) {
             qualify(option, entries, "org.apache.cassandra.db.compaction.", "(SizeTiered|Leveled|TimeWindow|Unified)CompactionStrategy");
             entries.putIfAbsent("min_threshold", "4");
@@ -105,9 +107,9 @@ final class Options {
 
     private static void qualify(TableOption option, Map<String, String> entries, String prefix, String known) {
         String given = entries.get("class");
-        if (given == null) throw CqlException.configuration("Missing sub-option 'class' for the '{}' option.", option);
+        if (given == null) throw CqlException.configuration("Missing sub-option 'class' for the '{}' option", option);
         String simple = given.replace(prefix, "");
-        require(simple.matches(known), "Unable to find {} class '{}'", option, given);
+        require(simple.matches(known), option == TableOption.COMPACTION ? "Unable to find compaction strategy class '{}'" : "Could not create Compression for type {}", given.contains(".") ? given : prefix + given);
         entries.put("class", prefix + simple);
     }
 

@@ -45,7 +45,7 @@ final class TableAlteration {
         for (Column old : table.dropped()) {
             if (!old.name().equals(column.name())) continue;
             check(old.type().isMultiCell() == column.type().isMultiCell() && Literals.isAssignable(old.type(), withoutUserTypes(column.type())),
-                    "Cannot re-add previously dropped column '{}' of type {}, incompatible with previous type {}", column, column.type(), old.type());
+                    "Cannot add a column '{}' of type {}, incompatible with previously dropped column '{}' of type {}", column, column.type(), column, old.type());
             check(old.role() == column.role(), "Cannot re-add previously dropped column '{}' of kind {}, incompatible with previous kind {}", column, column.role(), old.role());
             check(old.type() != Scalar.COUNTER, "Cannot re-add previously dropped counter column {}", column);
         }
@@ -59,7 +59,7 @@ final class TableAlteration {
     private static Table drop(Table table, String name, boolean lenient) {
         Column column = table.column(name);
         if (column == null) {
-            check(lenient, "Column {} was not found in table {}", name, table);
+            check(lenient, "Column {} was not found in table '{}'", name, table);
             return table;
         }
         check(!column.isKey(), "Cannot drop PRIMARY KEY column {}", name);
@@ -77,7 +77,7 @@ final class TableAlteration {
     private static Table rename(Table table, String from, String to, boolean lenient) {
         Column column = table.column(from);
         if (column == null) {
-            check(lenient, "Column {} was not found in table {}", from, table);
+            check(lenient, "Undefined column name {} in table {}", from, table);
             return table;
         }
         check(column.isKey(), "Cannot rename non PRIMARY KEY column {}", from);

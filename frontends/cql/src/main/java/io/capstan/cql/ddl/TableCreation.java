@@ -34,12 +34,13 @@ public final class TableCreation {
     /// The table has no storage yet.
     public static Table define(Definition.CreateTable statement, Keyspace keyspace, Bytes id) {
         String name = statement.name().name();
-        check(!statement.keys().isEmpty(), "No PRIMARY KEY specifed for table '{}' (exactly one required)", statement.name());
-        check(statement.keys().size() == 1, "Multiple PRIMARY KEY specified for table '{}' (exactly one required)", statement.name());
+        check(!statement.keys().isEmpty(), "No PRIMARY KEY specifed for table '{}' (exactly one required)", name);
+        check(statement.keys().size() == 1, "Multiple PRIMARY KEY specified for table '{}' (exactly one required)", name);
+        if (name.length() > Definitions.MAX_TABLE_NAME) throw CqlException.configuration("{}: Table name must not be more than {} characters long", statement.name(), Definitions.MAX_TABLE_NAME);
         Definition.PrimaryKey key = statement.keys().getFirst();
         var columns = new LinkedHashMap<String, Column>();
         for (Definition.ColumnDefinition definition : statement.columns()) {
-            check(columns.put(definition.name(), column(definition, keyspace, columns.size() + 1)) == null, "Duplicate column '{}' declaration for table '{}'", definition.name(), statement.name());
+            check(columns.put(definition.name(), column(definition, keyspace, columns.size() + 1)) == null, "Duplicate column '{}' declaration for table '{}'", definition.name(), name);
         }
         for (int i = 0; i < key.partition().size(); i++) makeKey(statement, columns, key.partition().get(i), Role.PARTITION_KEY, i);
         for (int i = 0; i < key.clustering().size(); i++) makeKey(statement, columns, key.clustering().get(i), Role.CLUSTERING, i);
@@ -52,7 +53,7 @@ public final class TableCreation {
             check(table.columns().stream().allMatch(column -> column.isKey() || column.type() == Scalar.COUNTER), "Cannot mix counter and non counter columns in the same table");
             check(table.defaultTtl() == 0, "Cannot set default_time_to_live on a table with counters");
         }
-        if (!Definitions.isValidName(name)) throw CqlException.configuration("{}: Table name must not be empty, more than 222 characters long, or contain non-alphanumeric-underscore characters (got \"{}\")", table, name);
+        if (!Definitions.isValidName(name)) throw CqlException.configuration("{}: Table name must not be empty or not contain non-alphanumeric-underscore characters (got \"{}\")", statement.name(), name);
         return table;
     }
 
@@ -68,7 +69,7 @@ public final class TableCreation {
         if (column == null) throw invalid("Unknown column '{}' referenced in PRIMARY KEY for table '{}'", name, statement.name().name());
         CqlType type = column.type();
         check(!column.isKey(), "Duplicate column '{}' in PRIMARY KEY clause for table '{}'", name, statement.name().name());
-        check(!type.isMultiCell(), "Invalid non-frozen {} type {} for PRIMARY KEY column '{}'", type.isCollection() ? "collection" : "user-defined", type, name);
+        check(!type.isMultiCell(), "Invalid non-frozen {} type {} for PRIMARY KEY column '{}'", type.isCollection() ? "collection" : "user-defined", type instanceof CqlType.UserType user ? '"' + user.keyspace() + "." + user.name() + '"' : type, name);
         check(type != Scalar.COUNTER, "counter type is not supported for PRIMARY KEY column '{}'", name);
         check(!type.hasDuration(), "duration type is not supported for PRIMARY KEY column '{}'", name);
         check(!column.isStatic(), "Static column '{}' cannot be part of the PRIMARY KEY", name);

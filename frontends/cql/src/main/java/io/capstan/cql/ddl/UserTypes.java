@@ -45,7 +45,7 @@ final class UserTypes {
         CqlType added = keyspace.resolve(field.type());
         check(added != Scalar.COUNTER, "A user type cannot contain counters");
         check(!(added instanceof UserType && added.isMultiCell()), "A user type cannot contain non-frozen UDTs");
-        check(!uses(added, type.name()), "Cannot add new field {} of type {} to user type {} as it would create a circular reference", field.name(), added, type.name());
+        check(!uses(added, type.name()), "Cannot add new field {} of type {} to user type {} as it would create a circular reference", field.name(), added, qualified(type));
         checkSize(field.name(), added);
         return new UserType(type.keyspace(), type.name(), Stream.concat(type.names().stream(), Stream.of(field.name())).toList(), Stream.concat(type.fields().stream(), Stream.of(added)).toList(), false);
     }
@@ -65,7 +65,7 @@ final class UserTypes {
     private static UserType add(UserType type, Definition.Add add, Keyspace keyspace) {
         Definition.ColumnDefinition field = add.columns().getFirst();
         if (type.names().contains(field.name())) {
-            check(add.lenient(), "Cannot add field {} to type {}: a field with name {} already exists", field.name(), type.name(), field.name());
+            check(add.lenient(), "Cannot add field {} to type {}: a field with name {} already exists", field.name(), qualified(type), field.name());
             return type;
         }
         UserType altered = withField(type, field, keyspace);
@@ -80,7 +80,7 @@ final class UserTypes {
         var names = new ArrayList<>(type.names());
         rename.names().forEach((from, to) -> {
             if (type.names().contains(from)) names.set(type.names().indexOf(from), to);
-            else check(rename.lenient(), "Unkown field {} in user type {}", from, type.name());
+            else check(rename.lenient(), "Unkown field {} in user type {}", from, qualified(type));
         });
         for (String name : names) check(Collections.frequency(names, name) == 1, "Duplicate field name {} in type {}", name, type.name());
         return new UserType(type.keyspace(), type.name(), names, type.fields(), false);
@@ -100,6 +100,8 @@ final class UserTypes {
         check(name.length() <= MAX_NAME_LENGTH, "A name has {} characters; the limit is {}", name.length(), MAX_NAME_LENGTH);
         check(size(type) <= MAX_PARTS, "The type of {} has more than {} parts", name, MAX_PARTS);
     }
+
+    private static String qualified(UserType type) { return type.keyspace() + "." + type.name(); }
 
     private static int size(CqlType type) { return 1 + type.parts().stream().mapToInt(UserTypes::size).sum(); }
 

@@ -34,7 +34,7 @@ public final class Storage {
     /// The table with empty storage under new names. Its indexes are complete from the start.
     public static Table renew(Table table, LongSupplier random) {
         Supplier<Bytes> id = () -> Numbers.ofInt((int) random.getAsLong());
-        List<Index> indexes = table.indexes().stream().map(index -> new Index(id.get(), index.name(), index.column(), index.part(), index.attached(), true)).toList();
+        List<Index> indexes = table.indexes().stream().map(index -> new Index(id.get(), index.name(), index.column(), index.part(), index.attachedAs(), true)).toList();
         return table.withStorage(readable(table) + "." + id.get().hex()).withIndexes(indexes);
     }
 

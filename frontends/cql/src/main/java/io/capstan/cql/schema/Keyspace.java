@@ -1,5 +1,6 @@
 package io.capstan.cql.schema;
 
+import io.capstan.cql.error.CqlException;
 import io.capstan.cql.type.CqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ public record Keyspace(String name, SortedMap<String, String> replication, boole
 
     private CqlType resolveGeneric(TypeName.Generic type, boolean frozen) {
         if (type.name().equals("frozen")) {
-            check(!(type.parts().getFirst() instanceof TypeName.Native), "frozen<> is only allowed on collections, tuples, and user-defined types (got {})", type.parts().getFirst());
+            if (type.parts().getFirst() instanceof TypeName.Native scalar) throw CqlException.syntax("frozen<> is only allowed on collections, tuples, and user-defined types (got {})", scalar);
             return resolve(type.parts().getFirst(), true);
         }
         boolean tuple = type.name().equals("tuple");

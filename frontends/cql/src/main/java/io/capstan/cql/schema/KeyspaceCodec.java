@@ -66,7 +66,7 @@ public final class KeyspaceCodec {
                 out.int8(column.role().ordinal()).int32(column.position()).int8(column.descending() ? 1 : 0);
             });
         }
-        writeAll(out, table.indexes(), index -> out.raw(index.id()).string(index.name()).int32(index.column()).int8(index.part().ordinal()).int8(index.attached() ? 1 : 0).int8(index.built() ? 1 : 0));
+        writeAll(out, table.indexes(), index -> out.raw(index.id()).string(index.name()).int32(index.column()).int8(index.part().ordinal()).string(index.attachedAs()).int8(index.built() ? 1 : 0));
         writeAll(out, table.options().entrySet(), option -> {
             out.string(option.getKey());
             switch (option.getValue()) {
@@ -124,7 +124,7 @@ public final class KeyspaceCodec {
 
     private Column column() { return new Column(in.int32(), in.string(), type(), Column.Role.values()[in.int8()], in.int32(), in.int8() == 1); }
 
-    private Index index() { return new Index(in.raw(4), in.string(), in.int32(), Index.Part.values()[in.int8()], in.int8() == 1, in.int8() == 1); }
+    private Index index() { return new Index(in.raw(4), in.string(), in.int32(), Index.Part.values()[in.int8()], in.string(), in.int8() == 1); }
 
     private Property property() { return in.int8() == 0 ? new Definition.Text(in.string()) : new Definition.Entries(readMap(in::string)); }
 

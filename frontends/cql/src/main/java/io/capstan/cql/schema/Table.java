@@ -15,7 +15,7 @@ import static io.capstan.cql.error.CqlException.invalid;
 /// A table of CQL. Its rows are in the Capstan table named `storage`, which is empty for a system table.
 public final class Table {
     private static final Comparator<Column> SELECTED_ORDER = Comparator.comparing(Column::role).thenComparingInt(Column::position)
-            .thenComparing(column -> column.type().isMultiCell()).thenComparing(column -> Bytes.utf8(column.name()));
+            .thenComparing(column -> Bytes.utf8(column.name()));
 
     /// What `ALTER TABLE` and indexes change. `options` has only those that were given.
     public record Parts(List<Column> columns, List<Column> dropped, List<Index> indexes, SortedMap<String, Definition.Property> options) {}

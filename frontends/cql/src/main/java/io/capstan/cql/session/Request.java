@@ -132,6 +132,7 @@ final class Request implements Execution {
     private void define(Definition definition) {
         operation = "schema";
         QualifiedName subject = Definitions.subject(definition);
+        check(!(definition instanceof Definition.CreateKeyspace && SystemKeyspaces.isReserved(subject.requireKeyspace())), "System keyspace '{}' is not user-modifiable", subject.keyspace());
         requireModifiable(subject.requireKeyspace());
         boolean creates = definition instanceof Definition.CreateKeyspace || definition instanceof Definition.CreateTable || definition instanceof Definition.CreateType;
         require(Plan.grant(creates ? Privilege.CREATE : Privilege.ADMINISTER, subject.requireKeyspace(), subject.name()));

@@ -95,6 +95,7 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
             return element(column, key(column, element.key(), compiler), new Term.Constant(Scalar.BLOB, null), false);
         }
         if (target instanceof Expression.Field field) {
+            check(column.type().isMultiCell() || !(column.type() instanceof CqlType.UserType), "Frozen UDT column {} does not support field deletions", column);
             Bytes path = ElementCells.fieldPath(fieldPosition(column, field.name(), "Invalid deletion operation"));
             return new ColumnChange(column, false, row -> row.put(column, path, null));
         }

@@ -24,6 +24,7 @@ record ColumnCondition(Column column, Term subject, Operator operator, List<Term
     static ColumnCondition compile(Relation relation, TermCompiler compiler) {
         Column column = ColumnChange.columnOf(relation.left(), compiler.table());
         check(!column.isKey(), "PRIMARY KEY column '{}' cannot have IF conditions", column);
+        check(column.type() != Scalar.COUNTER, "Conditions on counters are not supported");
         Term subject = relation.left() instanceof Expression.Element element ? element(column, element.key(), compiler) : relation.left() instanceof Expression.Field field ? field(column, field, compiler) : compiler.column(column);
         String name = relation.left() instanceof Expression.Element ? "value(" + column + ")" : relation.left().toString();
         CqlType type = subject.type();

@@ -53,9 +53,11 @@ final class ConditionalRun implements RowStore.Decision {
         check(!commit.isSerial(), "{} is not supported as conditional update commit consistency. Use ANY if you mean \"make sure it is accepted but I don't care how many replicas commit it for non-SERIAL reads\"", commit);
         var needed = new TreeMap<Bytes, Slice>();
         for (Write write : writes) {
-            check(write.partitionKeys.size() == 1, "Batch with conditions cannot span multiple partitions (you cannot use IN)");
+            check(!batch || (write.partitionKeys.size() == 1 && !write.plan.where.hasInOnPartition()), "Batch with conditions cannot span multiple partitions (you cannot use IN in the partition key)");
+            if (!batch) write.plan.checkNamesOneRow();
             check(key.isEmpty() || key.equals(write.partitionKeys.getFirst()), "Batch with conditions cannot span multiple partitions");
             key = write.partitionKeys.getFirst();
+            write.plan.checkNamesOneRow();
             if (!write.plan.where.namesRows() || !(write.plan.guard.isPresent() || write.plan.needsRow)) continue;
             for (Slice slice : write.slices) needed.put(slice.from(), slice);
         }

@@ -42,6 +42,7 @@ public final class ModificationPlan implements Plan {
     final List<ColumnCondition> conditions;
     final Where where;
     final boolean inserts;
+    private final boolean deletes;
     final boolean deletesRows;
     /// Whether it names no row, and changes only static columns.
     final boolean onlyStatics;
@@ -62,18 +63,20 @@ public final class ModificationPlan implements Plan {
         timestamp = using.timestamp() == null ? null : compiler.compile(using.timestamp(), "[timestamp]", Scalar.BIGINT);
         ttl = using.ttl() == null ? null : compiler.compile(using.ttl(), "[ttl]", Scalar.INT);
         conditions = guard.conditions().stream().map(relation -> ColumnCondition.compile(relation, compiler)).sorted(Comparator.comparing(each -> each.column().isStatic())).toList();
+        checkOptions();
         var key = new LinkedHashMap<Column, Term>();
         String verb = compileAction(statement.action(), compiler, key);
         inserts = verb.equals("INSERT");
-        deletesRows = verb.equals("DELETE") && changes.isEmpty();
+        deletes = verb.equals("DELETE");
+        deletesRows = deletes && changes.isEmpty();
         needsRow = changes.stream().anyMatch(ColumnChange::needsRow);
         where = inserts ? Where.of(table, key) : new Where(statement.where(), compiler);
         List<Column> touched = Stream.concat(changes.stream().map(ColumnChange::column), conditions.stream().map(ColumnCondition::column)).toList();
-        onlyStatics = !touched.isEmpty() && touched.stream().allMatch(Column::isStatic) && !(inserts && where.restrictsClustering());
+        onlyStatics = !deletesRows && !touched.isEmpty() && touched.stream().allMatch(Column::isStatic) && !(inserts && where.restrictsClustering());
         where.checkModification(verb, onlyStatics);
         check(compiler.aggregations().isEmpty(), "Aggregation function are not supported in {} statements", verb);
-        if (verb.equals("DELETE") && !where.namesRows()) checkRangeDeletion();
-        checkOptions(verb);
+        if (deletes && !where.namesRows()) checkRangeDeletion();
+        
         grants.add(Plan.grant(Privilege.WRITE, table.keyspace(), table.name()));
         if (guard.isPresent()) grants.add(Plan.grant(Privilege.READ, table.keyspace(), table.name()));
     }
@@ -114,7 +117,10 @@ public final class ModificationPlan implements Plan {
     private void insertJson(Term json, boolean defaultUnset, Map<Column, Term> key) {
         for (Column column : table.columns()) {
             if (column.isKey()) {
-                key.put(column, new Term.Computed(column.type(), scope -> scope.jsonRow(json, table).get(column.name())));
+                key.put(column, new Term.Computed(column.type(), scope -> {
+                    check(!defaultUnset || scope.jsonRow(json, table).containsKey(column.name()), "Invalid unset value for column {}", column);
+                    return scope.jsonRow(json, table).get(column.name());
+                }));
                 continue;
             }
             changes.add(new ColumnChange(column, false, row -> {
@@ -136,19 +142,24 @@ public final class ModificationPlan implements Plan {
     private void checkRangeDeletion() {
         boolean changesRegular = changes.stream().anyMatch(change -> change.column().isRegular());
         if (guard.isPresent()) {
-            check(!changesRegular && !deletesRows || !conditions.isEmpty() && deletesRows, "DELETE statements must restrict all PRIMARY KEY columns with equality relations in order to delete non static columns");
+            check(!changesRegular && !deletesRows, "DELETE statements must restrict all PRIMARY KEY columns with equality relations in order to delete non static columns");
             check(conditions.stream().allMatch(each -> each.column().isStatic()), "DELETE statements must restrict all PRIMARY KEY columns with equality relations in order to use IF condition on non static columns");
         }
         check(!changesRegular, "Range deletions are not supported for specific columns");
     }
 
-    private void checkOptions(String verb) {
+    /// Cassandra checks these only when the statement runs, after it has bound the keys.
+    void checkNamesOneRow() {
+        String what = deletes ? "deletions" : "updates";
+        check(!where.hasInOnPartition(), "IN on the partition key is not supported with conditional {}", what);
+        check(!where.hasInOnClustering(), "IN on the clustering key columns is not supported with conditional {}", what);
+    }
+
+    private void checkOptions() {
         if (guard.isPresent()) {
             check(!table.hasCounters(), "Conditional updates are not supported on counter tables");
             check(timestamp == null, "Cannot provide custom timestamp for conditional updates");
-            String what = verb.equals("DELETE") ? "deletions" : "updates";
-            check(!where.hasInOnPartition(), "IN on the partition key is not supported with conditional {}", what);
-            check(!where.hasInOnClustering(), "IN on the clustering key columns is not supported with conditional {}", what);
+            
         }
         check(!table.hasCounters() || timestamp == null, "Cannot provide custom timestamp for counter updates");
         check(!table.hasCounters() || ttl == null, "Cannot provide custom TTL for counter updates");

@@ -58,7 +58,9 @@ public final class SelectPlan implements Plan {
     private void checkDistinct(Statement.Select select) {
         check(select.perPartitionLimit() == null, "PER PARTITION LIMIT is not allowed with SELECT DISTINCT queries");
         check(!where.restrictsRows(), "SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.");
-        for (Column column : selection.columnsRead()) {
+        var read = new ArrayList<>(selection.columnsRead());
+        for (Statement.Ordering ordering : select.orderBy()) if (where.hasInOnPartition()) read.add(table.require(ordering.column()));
+        for (Column column : read) {
             check(column.isPartitionKey() || column.isStatic(), "SELECT DISTINCT queries must only request partition key columns and/or static columns (not {})", column);
         }
         for (Column column : table.partitionKey()) {

@@ -22,7 +22,7 @@ final class Write {
         this.plan = plan;
         this.scope = scope;
         partitionKeys = plan.where.partitionKeys(scope);
-        slices = plan.onlyStatics && !plan.deletesRows ? List.of() : plan.where.slices(scope);
+        slices = plan.onlyStatics ? List.of() : plan.where.slices(scope);
         ttlSeconds = plan.ttlSeconds(scope);
     }
 

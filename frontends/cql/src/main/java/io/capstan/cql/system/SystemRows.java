@@ -149,7 +149,7 @@ public final class SystemRows implements Execution.Reader {
 
     private static SystemRow index(SystemRow row, Table indexed, Index index) {
         var options = new TreeMap<>(Collections.singletonMap("target", index.target(indexed)));
-        if (index.attached()) options.put("class_name", "sai");
+        if (index.attached()) options.put("class_name", index.attachedAs());
         return row.with("index_name", index.name()).with("kind", index.attached() ? "CUSTOM" : "COMPOSITES").with("options", options);
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.cql.term;
 
+import java.util.stream.Collectors;
 import io.capstan.cql.schema.Keys;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Table;
@@ -30,7 +31,7 @@ final class Calls {
     }
 
     Term compile(@Nullable CqlType wanted) {
-        check(call.keyspace() == null || call.keyspace().equals("system"), "Unknown function {}.{} called", call.keyspace(), call.name());
+        check(call.keyspace() == null || call.keyspace().equals("system"), "Unknown function '{}.{}'", call.keyspace(), call.name());
         if (name.equals("countrows") || (name.equals("count") && arguments.isEmpty())) {
             return compiler.aggregate(Scalar.BIGINT, () -> new Aggregate("count", Scalar.BLOB), new Term.Constant(Scalar.BLOB, Bytes.EMPTY));
         }
@@ -69,7 +70,7 @@ final class Calls {
         Term argument = only();
         check(compiler.aggregations().size() == before, "aggregate functions cannot be used as arguments of aggregate functions");
         CqlType type = argument.type();
-        check(!Aggregate.needsNumbers(name) || isNumber(type), "Invalid call to function {}, none of its type signatures match: it takes a number, not {}", name, type);
+        check(!Aggregate.needsNumbers(name) || isNumber(type), "Invalid call to function {}, none of its type signatures match (it takes a number, not {})", name, type);
         return compiler.aggregate(name.equals("count") ? Scalar.BIGINT : type, () -> new Aggregate(name, type), argument);
     }
 
@@ -94,7 +95,7 @@ final class Calls {
         }
         boolean numeric = Aggregate.needsNumbers(function);
         if (!type.isCollection() || type instanceof CqlType.MapType || (numeric && !isNumber(type.partAt(0)))) {
-            throw wrongArgument(numeric ? "a numeric set or list" : "a set or list", collection);
+            throw wrongArgument(numeric ? "a numeric set/list" : "a set or list", collection);
         }
         return new Overload(List.of(type), type.partAt(0), (values, _) -> {
             var state = new Aggregate(function, type.partAt(0));
@@ -108,7 +109,7 @@ final class Calls {
     }
 
     private Term resolve(List<Overload> overloads, @Nullable CqlType wanted) {
-        check(!overloads.isEmpty(), "Unknown function {} called", call.name());
+        check(!overloads.isEmpty(), "Unknown function '{}'", call.name());
         var typed = new ArrayList<@Nullable Term>();
         for (Expression argument : arguments) typed.add(argument instanceof Expression.Call inner && inner.name().startsWith("from") ? null : compiler.typed(argument));
         Overload chosen = overloads.size() == 1 ? overloads.getFirst() : choose(overloads, typed, wanted);
@@ -131,10 +132,14 @@ final class Calls {
             for (int i = 0; i < arguments.size(); i++) fit *= fit(arguments.get(i), typed.get(i), overload.parameters().get(i));
             if (fit > 0) byFit.computeIfAbsent(fit, _ -> new ArrayList<>()).add(overload);
         }
-        check(!byFit.isEmpty(), "Invalid call to function {}, none of its type signatures match", call.name());
+        check(!byFit.isEmpty(), "Invalid call to function {}, none of its type signatures match (known type signatures: {})", call.name(), signatures(overloads));
         List<Overload> best = byFit.lastEntry().getValue();
-        check(best.size() == 1, "Ambiguous call to function {} (can be matched by several signatures): use type casts to disambiguate", call.name());
+        check(best.size() == 1, "Ambiguous call to function {} (can be matched by following signatures: {}): use type casts to disambiguate", call.name(), signatures(best));
         return best.getFirst();
+    }
+
+    private String signatures(List<Overload> overloads) {
+        return overloads.stream().map(each -> "system." + call.name() + " : " + each.parameters().toString().replace('[', '(').replace(']', ')') + " -> " + each.result()).collect(Collectors.joining(", "));
     }
 
     /// 0 if the argument cannot be passed, 2 if it has the very type, and 1 otherwise.

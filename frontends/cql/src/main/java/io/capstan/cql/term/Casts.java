@@ -19,7 +19,7 @@ final class Casts {
         Scalar to = cast.type();
         if (operand.type() == to) return operand;
         UnaryOperator<Bytes> conversion = operand.type() instanceof Scalar from ? conversion(from, to) : null;
-        if (conversion == null) throw invalid("{} of type {} cannot be cast to {}", cast.value(), operand.type(), to);
+        if (conversion == null) throw invalid("Invalid call to function system.cast_as_{}, none of its type signatures match ({} of type {} cannot be cast to {})", to, cast.value(), operand.type(), to);
         return new Term.Computed(to, scope -> {
             Bytes value = operand.evaluate(scope);
             return value == null || (value.isEmpty() && operand.type() != Scalar.ASCII) ? null : conversion.apply(value);

@@ -1,5 +1,6 @@
 package io.capstan.cql.term;
 
+import java.util.UUID;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Table;
 import java.util.ArrayList;
@@ -99,15 +100,15 @@ public final class JsonValues {
         Json tree = json instanceof Json.Str(String text) ? tree(text) : json;
         List<@Nullable Bytes> elements = type instanceof CqlType.MapType || type instanceof CqlType.UserType ? members(type, tree) : items(type, tree);
         boolean hasFields = type instanceof CqlType.TupleType || type instanceof CqlType.UserType;
-        check(hasFields || !elements.contains(null), "Invalid null element in {}", Elements.kind(type));
+        check(hasFields || !elements.contains(null), "Invalid null {} in {}", type instanceof CqlType.MapType ? "value" : "element", Elements.kind(type));
         return Elements.joinSorted(type, elements);
     }
 
     private static List<@Nullable Bytes> items(CqlType type, Json json) {
-        if (!(json instanceof Json.Arr(List<Json> items))) throw invalid("Expected a list, but got: {}", shown(json));
+        if (!(json instanceof Json.Arr(List<Json> items))) throw invalid("Expected a list{}, but got {}", type instanceof CqlType.SetType ? " (representing a set)" : type instanceof CqlType.TupleType ? " representation of a tuple" : "", shown(json));
         if (!type.isCollection()) {
             int expected = type instanceof CqlType.VectorType vector ? vector.dimension() : type.parts().size();
-            check(items.size() == expected, "{} (expected {}): {}", items.size() > expected ? "Tuple contains extra items" : "Tuple is missing items", expected, shown(json));
+            check(items.size() == expected, "{} (expected {}): {}", items.size() > expected ? "Tuple contains extra items" : "Tuple is missing items", expected, JsonText.print(json).utf8().replace(",", ", "));
         }
         var elements = new ArrayList<@Nullable Bytes>();
         for (Json item : items) elements.add(read(type.partAt(elements.size()), item));
@@ -115,7 +116,7 @@ public final class JsonValues {
     }
 
     private static List<@Nullable Bytes> members(CqlType type, Json json) {
-        if (!(json instanceof Json.Obj object)) throw invalid("Expected a map, but got: {}", shown(json));
+        if (!(json instanceof Json.Obj object)) throw invalid("Expected a map, but got {}", shown(json));
         var elements = new ArrayList<@Nullable Bytes>();
         if (type instanceof CqlType.UserType user) {
             for (int i = 0; i < user.fields().size(); i++) elements.add(null);
@@ -138,10 +139,32 @@ public final class JsonValues {
             check(type != Scalar.BLOB || text.startsWith("0x"), "String representation of blob is missing 0x prefix: {}", text);
             return ScalarText.parse(type, type == Scalar.BLOB ? text.substring(2) : text);
         }
-        if (json instanceof Json.Num(String text) && (type.isNumber() || type == Scalar.TIMESTAMP)) return ScalarText.parse(type, text);
+        if (json instanceof Json.Num(String text) && (type.isNumber() || type == Scalar.TIMESTAMP) && (text.matches("-?\\d+") || (type.isNumber() && !type.isInteger()))) return ScalarText.parse(type, text);
         if (json instanceof Json.Bool(boolean value) && type == Scalar.BOOLEAN) return Numbers.ofBoolean(value);
-        throw invalid("Expected a value of type {}, but got: {}", type, shown(json));
+        throw invalid("Expected {}, but got {}", expected(type), shown(json));
     }
 
-    private static String shown(Json json) { return JsonText.print(json).utf8(); }
+    private static String expected(Scalar type) {
+        return switch (type) {
+            case TEXT -> "a UTF-8 string";
+            case ASCII -> "an ascii string";
+            case INT -> "an int value";
+            case SMALLINT -> "a short value";
+            case TINYINT -> "a byte value";
+            case BIGINT, COUNTER, VARINT, DECIMAL, FLOAT, DOUBLE, BOOLEAN -> "a " + type + " value";
+            case TIMESTAMP -> "a long or a datestring representation of a timestamp value";
+            case BLOB, UUID, TIMEUUID, INET, DATE, TIME, DURATION -> "a string representation of a " + type + " value";
+        };
+    }
+
+    private static String shown(Json json) {
+        String kind = switch (json) {
+            case Json.Num(String text) -> text.matches("-?\\d{1,9}") ? "Integer" : text.matches("-?\\d+") ? "Long" : "Double";
+            case Json.Bool _ -> "Boolean";
+            case Json.Arr _ -> "ArrayList";
+            case Json.Obj _ -> "LinkedHashMap";
+            case Json.Str _, Json.Null _ -> "String";
+        };
+        return "a " + kind + ": " + JsonText.print(json).utf8();
+    }
 }

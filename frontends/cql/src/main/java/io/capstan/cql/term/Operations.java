@@ -135,11 +135,10 @@ final class Operations {
     }
 
     static Term negate(Term operand) {
-        if (!(operand.type() instanceof Scalar type) || !type.isNumber()) throw invalid("the negation is not supported for values of type {}", operand.type());
-        Scalar result = type == Scalar.COUNTER ? Scalar.BIGINT : type;
-        return new Term.Computed(result, scope -> {
+        if (!(operand.type() instanceof Scalar type) || !type.isNumber()) throw invalid("Invalid call to function system._negate, none of its type signatures match (it takes a number, not {})", operand.type());
+        return new Term.Computed(type, scope -> {
             Bytes value = operand.evaluate(scope);
-            return value == null || value.isEmpty() ? null : Numbers.of(result, apply(type, '*', Numbers.read(type, value), -1L));
+            return value == null || value.isEmpty() ? null : Numbers.of(type, apply(type, '*', Numbers.read(type, value), -1L));
         });
     }
 }

@@ -51,7 +51,7 @@ record Restriction(Form form, List<Column> columns, Operator operator, List<Term
         if (form != Form.TUPLE) return List.of(value);
         var components = new ArrayList<Bytes>();
         for (Bytes each : Elements.split(type, value)) {
-            if (each == null) throw invalid("Invalid null value in condition for column {}", columns.get(components.size()));
+            if (each == null) throw invalid("Invalid null value for column {}", columns.get(components.size()));
             components.add(each);
         }
         return components;
@@ -62,6 +62,7 @@ record Restriction(Form form, List<Column> columns, Operator operator, List<Term
         if (term.isUnset(scope)) throw invalid("{} unset value for column {}", filters && !isList ? "Unsupported" : "Invalid", first());
         Bytes value = term.evaluate(scope);
         if (value != null) return value;
+        check(form != Form.TOKEN, "Invalid null token value");
         throw invalid(isList ? "Invalid null value for column {}" : filters ? "Unsupported null value for column {}" : "Invalid null value in condition for column {}", first());
     }
 

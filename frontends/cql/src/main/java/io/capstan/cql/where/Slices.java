@@ -20,6 +20,7 @@ final class Slices {
         List<Restriction> equalities = restrictions.stream().filter(Restriction::isEquality).toList();
         var prefixes = new TreeSet<Bytes>();
         for (List<Bytes> values : Where.combinations(equalities, scope)) prefixes.add(Keys.clustering(table.clustering(), values));
+        if (prefixes.isEmpty()) return List.of();
         Restriction last = restrictions.getLast();
         boolean whole = last.isEquality() && last.columns().getLast().position() == table.clustering().size() - 1;
         var slices = new ArrayList<Slice>();

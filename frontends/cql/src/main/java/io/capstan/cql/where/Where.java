@@ -191,6 +191,7 @@ public final class Where {
     static List<List<Bytes>> combinations(List<Restriction> equalities, Scope scope) {
         List<List<Bytes>> combinations = List.of(List.of());
         for (Restriction equality : equalities) {
+            if (combinations.isEmpty()) break;
             List<List<Bytes>> choices = equality.choices(scope);
             check((long) combinations.size() * choices.size() <= MAX_COMBINATIONS, "The IN restrictions name more than {} keys", MAX_COMBINATIONS);
             var longer = new ArrayList<List<Bytes>>();
