@@ -13,6 +13,7 @@ public final class GatewayPrograms {
         ShardPrograms programs = ShardPrograms.BUILT_IN;
         programs = DynamoPrograms.register(programs);
         programs = KeyspaceProgram.register(programs);
+        programs = CqlGateway.register(programs);
         return programs;
     }
 }

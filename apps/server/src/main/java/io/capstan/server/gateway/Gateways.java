@@ -13,7 +13,7 @@ final class Gateways {
         return switch (node.kind()) {
             case DYNAMODB -> Optional.of(new DynamoGateway(node));
 
-            case CQL -> Optional.empty();
+            case CQL -> Optional.of(new CqlGateway(node));
 
             case ETCD -> Optional.empty();
         };
