@@ -21,14 +21,23 @@ public final class CqlGateway implements Gateway.OverTcp {
     }
 
     /// Adds the shard programs that the gateway calls.
-    public static ShardPrograms register(ShardPrograms programs) { return SchemaRows.register(programs); }
+    public static ShardPrograms register(ShardPrograms programs) {
+        return SchemaRows.register(programs);
+    }
 
-    @Override public void start() {
+    @Override
+    public void start() {
         store.start();
         sessions.start();
     }
 
-    @Override public void stop() { sessions.stop(); }
+    @Override
+    public void stop() {
+        sessions.stop();
+    }
 
-    @Override public GatewaySession open(ClientConnection connection, RemoteClient client) { return sessions.open(connection, client); }
+    @Override
+    public GatewaySession open(ClientConnection connection, RemoteClient client) {
+        return sessions.open(connection, client);
+    }
 }

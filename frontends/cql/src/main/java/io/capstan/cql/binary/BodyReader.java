@@ -6,6 +6,7 @@ import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// Reads what [BodyWriter] writes. Input that ends too early is an error of the reader's kind.
 public final class BodyReader {
     private final Bytes bytes;
@@ -20,15 +21,25 @@ public final class BodyReader {
         this.subject = subject;
     }
 
-    public int remaining() { return bytes.length() - at; }
+    public int remaining() {
+        return bytes.length() - at;
+    }
 
-    public int int8() { return bytes.at(skip(1)) & 0xFF; }
+    public int int8() {
+        return bytes.at(skip(1)) & 0xFF;
+    }
 
-    public int int16() { return int8() << 8 | int8(); }
+    public int int16() {
+        return int8() << 8 | int8();
+    }
 
-    public int int32() { return bytes.intAt(skip(4)); }
+    public int int32() {
+        return bytes.intAt(skip(4));
+    }
 
-    public long int64() { return bytes.longAt(skip(8)); }
+    public long int64() {
+        return bytes.longAt(skip(8));
+    }
 
     public Bytes raw(int length) {
         int from = skip(length);
@@ -40,11 +51,17 @@ public final class BodyReader {
         return length < 0 ? null : raw(length);
     }
 
-    public Bytes shortBytes() { return raw(int16()); }
+    public Bytes shortBytes() {
+        return raw(int16());
+    }
 
-    public String string() { return shortBytes().utf8(); }
+    public String string() {
+        return shortBytes().utf8();
+    }
 
-    public String longString() { return raw(int32()).utf8(); }
+    public String longString() {
+        return raw(int32()).utf8();
+    }
 
     public List<String> strings() {
         var texts = new ArrayList<String>();
@@ -66,7 +83,8 @@ public final class BodyReader {
     }
 
     private int skip(int length) {
-        if (length < 0 || length > remaining()) throw new CqlException(kind, "Not enough bytes to read a " + subject);
+        if (length < 0 || length > remaining())
+            throw new CqlException(kind, "Not enough bytes to read a " + subject);
         at += length;
         return at - length;
     }

@@ -13,11 +13,17 @@ public final class BodyWriter {
     private byte[] array;
     private int length;
 
-    public BodyWriter() { this(64); }
+    public BodyWriter() {
+        this(64);
+    }
 
-    public BodyWriter(int capacity) { array = new byte[capacity]; }
+    public BodyWriter(int capacity) {
+        array = new byte[capacity];
+    }
 
-    public int length() { return length; }
+    public int length() {
+        return length;
+    }
 
     public BodyWriter int8(int value) {
         makeRoom(1);
@@ -25,7 +31,9 @@ public final class BodyWriter {
         return this;
     }
 
-    public BodyWriter int16(int value) { return int8(value >> 8).int8(value); }
+    public BodyWriter int16(int value) {
+        return int8(value >> 8).int8(value);
+    }
 
     public BodyWriter int32(int value) {
         makeRoom(4);
@@ -34,7 +42,9 @@ public final class BodyWriter {
         return this;
     }
 
-    public BodyWriter int64(long value) { return int32((int) (value >> 32)).int32((int) value); }
+    public BodyWriter int64(long value) {
+        return int32((int) (value >> 32)).int32((int) value);
+    }
 
     public void setInt32(int at, int value) {
         array[at] = (byte) (value >> 24);
@@ -55,7 +65,9 @@ public final class BodyWriter {
         return bytes == null ? int32(-1) : int32(bytes.length()).raw(bytes);
     }
 
-    public BodyWriter shortBytes(Bytes bytes) { return int16(bytes.length()).raw(bytes); }
+    public BodyWriter shortBytes(Bytes bytes) {
+        return int16(bytes.length()).raw(bytes);
+    }
 
     /// A text that is too long for its two bytes of length is cut between two characters.
     public BodyWriter string(String text) {
@@ -79,16 +91,21 @@ public final class BodyWriter {
         return this;
     }
 
-    public BodyWriter vint(long value) { return unsignedVint((value << 1) ^ (value >> 63)); }
+    public BodyWriter vint(long value) {
+        return unsignedVint((value << 1) ^ (value >> 63));
+    }
 
     /// Flips every bit that was written since the writer had this length.
     public void invertFrom(int from) {
         for (int i = from; i < length; i++) array[i] = (byte) ~array[i];
     }
 
-    public Bytes toBytes() { return Bytes.wrap(array, 0, length); }
+    public Bytes toBytes() {
+        return Bytes.wrap(array, 0, length);
+    }
 
     private void makeRoom(int bytes) {
-        if (length + bytes > array.length) array = Arrays.copyOf(array, Math.max(2 * array.length, length + bytes));
+        if (length + bytes > array.length)
+            array = Arrays.copyOf(array, Math.max(2 * array.length, length + bytes));
     }
 }

@@ -25,8 +25,10 @@ import io.capstan.core.id.NodeId;
 /// nodes which version it writes by.
 ///
 /// Invariants
-/// 1. The first copy comes from a linearizable read; after that, a node that is cut off keeps its copy.
-/// 2. A node announces a version only when no write that it planned by an older one is still running.
+/// 1. The first copy comes from a linearizable read; after that, a node that is cut off keeps its
+///    copy.
+/// 2. A node announces a version only when no write that it planned by an older one is still
+///    running.
 public final class SchemaFollower {
     private static final int WAIT_MILLIS = 5000;
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -34,14 +36,20 @@ public final class SchemaFollower {
     private final GatewayNode node;
     private final SortedMap<String, Keyspace> builtIn;
     private final List<Runnable> listeners = new ArrayList<>();
+
     /// How many writes are running, by the version that planned them.
     private final TreeMap<Long, Integer> writes = new TreeMap<>();
-    private SchemaRows.Snapshot snapshot = new SchemaRows.Snapshot(Bytes.EMPTY, Bytes.EMPTY, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+
+    private SchemaRows.Snapshot snapshot =
+            new SchemaRows.Snapshot(
+                    Bytes.EMPTY, Bytes.EMPTY, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     private SortedMap<Bytes, Bytes> encoded = new TreeMap<>();
     private Schema schema;
     private boolean announcing;
     private boolean stopped;
-    /// Counts the snapshots, so that an answer that another has overtaken is not taken for a newer one.
+
+    /// Counts the snapshots, so that an answer that another has overtaken is not taken for a newer
+    /// one.
     private long generation;
 
     /// `builtIn` has the system keyspaces.
@@ -51,16 +59,26 @@ public final class SchemaFollower {
         schema = new Schema(0, builtIn);
     }
 
-    public void start() { follow(); }
+    public void start() {
+        follow();
+    }
 
-    public void stop() { stopped = true; }
+    public void stop() {
+        stopped = true;
+    }
 
-    public boolean isLoaded() { return !snapshot.summary().isEmpty(); }
+    public boolean isLoaded() {
+        return !snapshot.summary().isEmpty();
+    }
 
-    public Schema schema() { return schema; }
+    public Schema schema() {
+        return schema;
+    }
 
     /// The listener runs whenever the schema or an announcement has changed.
-    public void onChange(Runnable listener) { listeners.add(listener); }
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
 
     public long announcedBy(NodeId other) {
         Bytes version = snapshot.nodes().get(Bytes.ofLong(other.value()));
@@ -78,52 +96,93 @@ public final class SchemaFollower {
         if (version != schema.version()) announce();
     }
 
-    Bytes stamp() { return snapshot.stamp(); }
+    Bytes stamp() {
+        return snapshot.stamp();
+    }
 
-    List<String> garbage() { return snapshot.garbage().keySet().stream().map(Bytes::utf8).toList(); }
+    List<String> garbage() {
+        return snapshot.garbage().keySet().stream().map(Bytes::utf8).toList();
+    }
 
     /// The stored size of all keyspaces but this one.
     long bytesBeside(String keyspace) {
-        return encoded.entrySet().stream().filter(row -> !row.getKey().utf8().equals(keyspace)).mapToLong(row -> row.getValue().length()).sum();
+        return encoded.entrySet().stream()
+                .filter(row -> !row.getKey().utf8().equals(keyspace))
+                .mapToLong(row -> row.getValue().length())
+                .sum();
     }
 
     /// Makes the copy at least as new as every change that was acknowledged before this call.
-    void refresh(Runnable done, Consumer<Outcome> failed) { read(0, done, failed); }
+    void refresh(Runnable done, Consumer<Outcome> failed) {
+        read(0, done, failed);
+    }
 
     void write(List<Condition> conditions, List<Mutation> mutations, Consumer<Outcome> then) {
         withTable(table -> node.cluster().write(table.id(), conditions, mutations, then), then);
     }
 
     private void follow() {
-        if (!stopped) read(WAIT_MILLIS, this::follow, _ -> node.loop().schedule(RETRY_DELAY, this::follow));
+        if (!stopped)
+            read(WAIT_MILLIS, this::follow, _ -> node.loop().schedule(RETRY_DELAY, this::follow));
     }
 
     private void read(int waitMillis, Runnable done, Consumer<Outcome> failed) {
         long asked = generation;
         var query = new Query.Program(SchemaRows.call(snapshot.summary()), waitMillis);
-        withTable(table -> node.cluster().submit(table.id(), Consistency.LINEARIZABLE, query, outcome -> {
-            if (!(outcome instanceof Outcome.Done answer && answer.result() instanceof Result.ProgramOutput(Bytes output))) {
-                failed.accept(outcome);
-            } else if (output.isEmpty() || output.startsWith(snapshot.summary()) && isLoaded()) {
-                announce();
-                done.run();
-            } else if (asked != generation) {
-                read(0, done, failed);
-            } else {
-                install(SchemaRows.Snapshot.decode(output));
-                done.run();
-            }
-        }), failed);
+        withTable(
+                table ->
+                        node.cluster()
+                                .submit(
+                                        table.id(),
+                                        Consistency.LINEARIZABLE,
+                                        query,
+                                        outcome -> {
+                                            if (!(outcome instanceof Outcome.Done answer
+                                                    && answer.result()
+                                                            instanceof
+                                                            Result.ProgramOutput(Bytes output))) {
+                                                failed.accept(outcome);
+                                            } else if (output.isEmpty()
+                                                    || output.startsWith(snapshot.summary())
+                                                            && isLoaded()) {
+                                                announce();
+                                                done.run();
+                                            } else if (asked != generation) {
+                                                read(0, done, failed);
+                                            } else {
+                                                install(SchemaRows.Snapshot.decode(output));
+                                                done.run();
+                                            }
+                                        }),
+                failed);
     }
 
     private void withTable(Consumer<TableEntry> use, Consumer<Outcome> failed) {
-        node.view().table(SchemaRows.TABLE).ifPresentOrElse(use, () -> node.cluster().ensureTable(SchemaRows.TABLE, new TreeMap<>(Collections.singletonMap("partitioning", "range")), use, failed));
+        node.view()
+                .table(SchemaRows.TABLE)
+                .ifPresentOrElse(
+                        use,
+                        () ->
+                                node.cluster()
+                                        .ensureTable(
+                                                SchemaRows.TABLE,
+                                                new TreeMap<>(
+                                                        Collections.singletonMap(
+                                                                "partitioning", "range")),
+                                                use,
+                                                failed));
     }
 
     private void install(SchemaRows.Snapshot next) {
         if (!next.stamp().equals(snapshot.stamp())) {
             var keyspaces = new TreeMap<>(builtIn);
-            next.keyspaces().forEach((name, stored) -> keyspaces.put(name.utf8(), stored.equals(encoded.get(name)) ? schema.require(name.utf8()) : KeyspaceCodec.decode(stored)));
+            next.keyspaces()
+                    .forEach((name, stored) ->
+                            keyspaces.put(
+                                    name.utf8(),
+                                    stored.equals(encoded.get(name))
+                                            ? schema.require(name.utf8())
+                                            : KeyspaceCodec.decode(stored)));
             encoded = next.keyspaces();
             schema = new Schema(next.stamp().longAt(0), keyspaces);
         }
@@ -135,12 +194,17 @@ public final class SchemaFollower {
 
     private void announce() {
         long version = schema.version();
-        if (announcing || announcedBy(node.view().self()) == version || writes.keySet().stream().anyMatch(other -> other != version)) return;
+        if (announcing
+                || announcedBy(node.view().self()) == version
+                || writes.keySet().stream().anyMatch(other -> other != version)) return;
         announcing = true;
         Bytes key = SchemaRows.NODE.concat(Bytes.ofLong(node.view().self().value()));
-        write(List.of(), List.of(new Mutation.Put(key, Bytes.ofLong(version))), _ -> {
-            announcing = false;
-            if (version != schema.version()) announce();
-        });
+        write(
+                List.of(),
+                List.of(new Mutation.Put(key, Bytes.ofLong(version))),
+                _ -> {
+                    announcing = false;
+                    if (version != schema.version()) announce();
+                });
     }
 }

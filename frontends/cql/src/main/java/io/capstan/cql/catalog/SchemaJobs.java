@@ -4,7 +4,6 @@ import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.core.Bytes;
 import java.util.function.Consumer;
 import java.time.Duration;
-import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.GatewayNode;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keyspace;
@@ -17,6 +16,7 @@ import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.row.Storage;
 import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.schema.Table;
+
 /// What follows a change of the schema: drops the tables that it no longer names, and fills new
 /// indexes. The living CQL node with the least id does it, so another goes on if that one dies.
 /// Both jobs may run twice.
@@ -30,7 +30,8 @@ public final class SchemaJobs {
     private boolean dropping;
     private boolean building;
 
-    public SchemaJobs(GatewayNode node, SchemaFollower follower, SchemaWriter writer, RowStore store) {
+    public SchemaJobs(
+            GatewayNode node, SchemaFollower follower, SchemaWriter writer, RowStore store) {
         this.node = node;
         this.follower = follower;
         this.writer = writer;
@@ -47,11 +48,13 @@ public final class SchemaJobs {
         if (first.isPresent() && !first.get().id().equals(node.view().self())) return;
         if (!writer.isAnnounced(follower.schema().version(), ClusterNode::isAlive)) return;
         if (!dropping && !follower.garbage().isEmpty()) drop(follower.garbage().getFirst());
-        // A node that does not know the index would write rows without entries, even a dead one that returns.
+        // A node that does not know the index would write rows without entries, even a dead one
+        // that returns.
         if (building || !writer.isAnnounced(follower.schema().version(), _ -> true)) return;
         for (Keyspace keyspace : follower.schema().keyspaces().values()) {
             for (Table table : keyspace.tables().values()) {
-                for (Index index : table.indexes()) if (!index.built() && !building) build(table, index);
+                for (Index index : table.indexes())
+                    if (!index.built() && !building) build(table, index);
             }
         }
     }
@@ -59,32 +62,61 @@ public final class SchemaJobs {
     private void drop(String table) {
         dropping = true;
         Consumer<Boolean> end = succeeded -> lookAgain(succeeded, () -> dropping = false);
-        store.drop(table, outcome -> {
-            if (!(outcome instanceof StoreOutcome.Done)) end.accept(false);
-            else follower.write(List.of(), List.of(new Mutation.Delete(SchemaRows.GARBAGE.concat(Bytes.utf8(table)))), _ -> follower.refresh(() -> end.accept(true), _ -> end.accept(false)));
-        });
+        store.drop(
+                table,
+                outcome -> {
+                    if (!(outcome instanceof StoreOutcome.Done)) end.accept(false);
+                    else
+                        follower.write(
+                                List.of(),
+                                List.of(
+                                        new Mutation.Delete(
+                                                SchemaRows.GARBAGE.concat(Bytes.utf8(table)))),
+                                _ ->
+                                        follower.refresh(
+                                                () -> end.accept(true), _ -> end.accept(false)));
+                });
     }
 
     private void build(Table table, Index index) {
         building = true;
         Consumer<Boolean> end = succeeded -> lookAgain(succeeded, () -> building = false);
-        store.buildIndex(Storage.of(table), Storage.of(table, index), outcome -> {
-            if (!(outcome instanceof StoreOutcome.Done) || writer.isFull()) end.accept(false);
-            else writer.submit(schema -> markBuilt(schema, table, index), _ -> end.accept(true), _ -> end.accept(false));
-        });
+        store.buildIndex(
+                Storage.of(table),
+                Storage.of(table, index),
+                outcome -> {
+                    if (!(outcome instanceof StoreOutcome.Done) || writer.isFull())
+                        end.accept(false);
+                    else
+                        writer.submit(
+                                schema -> markBuilt(schema, table, index),
+                                _ -> end.accept(true),
+                                _ -> end.accept(false));
+                });
     }
 
     private static @Nullable SchemaChange markBuilt(Schema schema, Table built, Index index) {
         Keyspace keyspace = schema.keyspace(built.keyspace());
         Table table = keyspace == null ? null : keyspace.tables().get(built.name());
-        if (keyspace == null || table == null || !table.id().equals(built.id()) || !table.indexes().contains(index)) return null;
-        return SchemaChange.updated(keyspace, table.withIndexes(table.indexes().stream().map(each -> each.equals(index) ? index.asBuilt() : each).toList()));
+        if (keyspace == null
+                || table == null
+                || !table.id().equals(built.id())
+                || !table.indexes().contains(index)) return null;
+        return SchemaChange.updated(
+                keyspace,
+                table.withIndexes(
+                        table.indexes().stream()
+                                .map(each -> each.equals(index) ? index.asBuilt() : each)
+                                .toList()));
     }
 
     private void lookAgain(boolean atOnce, Runnable free) {
-        node.loop().schedule(atOnce ? Duration.ZERO : RETRY_DELAY, () -> {
-            free.run();
-            look();
-        });
+        node.loop()
+                .schedule(
+                        atOnce ? Duration.ZERO : RETRY_DELAY,
+                        () -> {
+                            free.run();
+                            look();
+                        });
     }
 }

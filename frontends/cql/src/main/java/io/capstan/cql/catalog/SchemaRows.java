@@ -20,27 +20,44 @@ public final class SchemaRows {
     static final Bytes KEYSPACE = Bytes.utf8("k");
     static final Bytes NODE = Bytes.utf8("n");
     static final Bytes GARBAGE = Bytes.utf8("g");
+
     /// The stamp of a schema that nobody has changed yet.
     static final Bytes FIRST_STAMP = Bytes.wrap(new byte[16]);
 
-    /// What the program has read. `summary` stands for all of it; `keyspaces` is empty if the caller knew the stamp.
-    record Snapshot(Bytes summary, Bytes stamp, SortedMap<Bytes, Bytes> nodes, SortedMap<Bytes, Bytes> garbage, SortedMap<Bytes, Bytes> keyspaces) {
+    /// What the program has read. `summary` stands for all of it; `keyspaces` is empty if the
+    /// caller knew the stamp.
+    record Snapshot(
+            Bytes summary,
+            Bytes stamp,
+            SortedMap<Bytes, Bytes> nodes,
+            SortedMap<Bytes, Bytes> garbage,
+            SortedMap<Bytes, Bytes> keyspaces) {
         static Snapshot decode(Bytes output) {
             var in = new BodyReader(output, ErrorKind.SERVER, "stored schema");
             Bytes stamp = in.raw(FIRST_STAMP.length());
             SortedMap<Bytes, Bytes> nodes = readRows(in);
             SortedMap<Bytes, Bytes> garbage = readRows(in);
-            return new Snapshot(output.slice(0, output.length() - in.remaining()).compact(), stamp, nodes, garbage, readRows(in));
+            return new Snapshot(
+                    output.slice(0, output.length() - in.remaining()).compact(),
+                    stamp,
+                    nodes,
+                    garbage,
+                    readRows(in));
         }
     }
 
     private SchemaRows() {}
 
-    public static ShardPrograms register(ShardPrograms programs) { return programs.with(PROGRAM, SchemaRows::read); }
+    public static ShardPrograms register(ShardPrograms programs) {
+        return programs.with(PROGRAM, SchemaRows::read);
+    }
 
-    static ProgramCall call(Bytes knownSummary) { return new ProgramCall(PROGRAM, KeyRange.ALL, knownSummary); }
+    static ProgramCall call(Bytes knownSummary) {
+        return new ProgramCall(PROGRAM, KeyRange.ALL, knownSummary);
+    }
 
-    /// The output is empty, and so a waiting query goes on waiting, while the caller's summary is current.
+    /// The output is empty, and so a waiting query goes on waiting, while the caller's summary is
+    /// current.
     private static Bytes read(Bytes knownSummary, ProgramRows rows) {
         Bytes stamp = rows.value(STAMP).orElse(FIRST_STAMP);
         var out = new BodyWriter().raw(stamp);
@@ -53,10 +70,14 @@ public final class SchemaRows {
     }
 
     private static void writeRows(BodyWriter out, ProgramRows rows, Bytes prefix) {
-        rows.scan(new KeyRange(prefix, prefix.prefixEnd()), (Row row) -> {
-            out.int8(1).shortBytes(row.key().slice(1, row.key().length())).value(row.value());
-            return true;
-        });
+        rows.scan(
+                new KeyRange(prefix, prefix.prefixEnd()),
+                (Row row) -> {
+                    out.int8(1)
+                            .shortBytes(row.key().slice(1, row.key().length()))
+                            .value(row.value());
+                    return true;
+                });
         out.int8(0);
     }
 

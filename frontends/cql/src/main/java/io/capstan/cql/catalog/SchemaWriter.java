@@ -35,20 +35,28 @@ import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.schema.Table;
 import java.util.TreeSet;
 import static io.capstan.cql.error.CqlException.check;
+
 /// Changes the stored schema, one statement of this node at a time.
 ///
 /// Invariants
 /// 1. A change is written only if the stamp that it was computed from is still there.
 /// 2. The tables that a schema names are created before it is written, and dropped only after a
 ///    later one, which lists them as garbage, is written.
-/// 3. The client's answer waits until the living nodes have the change, for [#AGREEMENT_WAIT] at most.
+/// 3. The client's answer waits until the living nodes have the change, for [#AGREEMENT_WAIT] at
+///    most.
 public final class SchemaWriter {
     private static final Duration AGREEMENT_WAIT = Duration.ofSeconds(3);
-    /// After so many lost races with other nodes, or behind so many waiting statements, a statement gets `OVERLOADED`.
+
+    /// After so many lost races with other nodes, or behind so many waiting statements, a statement
+    /// gets `OVERLOADED`.
     private static final int MAX_ATTEMPTS = 50;
+
     private static final int MAX_WAITING = 1000;
-    /// A keyspace is one row, and the whole schema one answer. A change that passes these is refused.
+
+    /// A keyspace is one row, and the whole schema one answer. A change that passes these is
+    /// refused.
     private static final int MAX_KEYSPACE_BYTES = 1 << 20;
+
     private static final int MAX_SCHEMA_BYTES = 3 << 20;
 
     /// Computes a change from the newest schema; null if there is nothing to do.
@@ -56,7 +64,11 @@ public final class SchemaWriter {
         @Nullable SchemaChange apply(Schema schema);
     }
 
-    private record Job(Edit edit, boolean needsAllNodes, Consumer<@Nullable SchemaChange> done, Consumer<RuntimeException> failed) {}
+    private record Job(
+            Edit edit,
+            boolean needsAllNodes,
+            Consumer<@Nullable SchemaChange> done,
+            Consumer<RuntimeException> failed) {}
 
     private record Waiter(long version, Runnable then) {}
 
@@ -74,26 +86,46 @@ public final class SchemaWriter {
         node.view().onChange(this::wakeWaiters);
     }
 
-    public void submit(Edit edit, Consumer<@Nullable SchemaChange> done, Consumer<RuntimeException> failed) { submit(new Job(edit, false, done, failed)); }
+    public void submit(
+            Edit edit, Consumer<@Nullable SchemaChange> done, Consumer<RuntimeException> failed) {
+        submit(new Job(edit, false, done, failed));
+    }
 
     /// Gives the table new, empty storage. As in Cassandra this needs all nodes: one that did not
     /// hear of it would go on writing to the storage that is about to be dropped.
     public void truncate(QualifiedName name, Runnable done, Consumer<RuntimeException> failed) {
         List<ClusterNode> nodes = gateways().toList();
         int alive = (int) nodes.stream().filter(ClusterNode::isAlive).count();
-        if (alive < nodes.size()) StoreErrors.requireDone(new StoreOutcome.Unavailable(Level.ALL, nodes.size(), alive));
-        submit(new Job(schema -> SchemaChange.updated(schema.require(name.requireKeyspace()), schema.require(name).withStorage("")), true, _ -> done.run(), failed));
+        if (alive < nodes.size())
+            StoreErrors.requireDone(new StoreOutcome.Unavailable(Level.ALL, nodes.size(), alive));
+        submit(
+                new Job(
+                        schema ->
+                                SchemaChange.updated(
+                                        schema.require(name.requireKeyspace()),
+                                        schema.require(name).withStorage("")),
+                        true,
+                        _ -> done.run(),
+                        failed));
     }
 
     private void submit(Job job) {
-        if (isFull()) throw new CqlException(ErrorKind.OVERLOADED, "too many changes of the schema are waiting; retry later");
+        if (isFull())
+            throw new CqlException(
+                    ErrorKind.OVERLOADED,
+                    "too many changes of the schema are waiting; retry later");
         jobs.add(job);
         if (jobs.size() == 1) attempt(1);
     }
 
-    boolean isFull() { return jobs.size() >= MAX_WAITING; }
+    boolean isFull() {
+        return jobs.size() >= MAX_WAITING;
+    }
 
-    private void attempt(int number) { follower.refresh(() -> guarded(() -> compute(number)), outcome -> fail(notWritten(outcome))); }
+    private void attempt(int number) {
+        follower.refresh(
+                () -> guarded(() -> compute(number)), outcome -> fail(notWritten(outcome)));
+    }
 
     private void compute(int number) {
         Schema schema = follower.schema();
@@ -106,24 +138,58 @@ public final class SchemaWriter {
         }
         Keyspace before = schema.keyspace(change.keyspace());
         Keyspace after = change.after() == null ? null : withStorage(change.after());
-        var mutations = new ArrayList<>(List.of(keyspaceRow(change.keyspace(), after), new Mutation.Put(SchemaRows.STAMP, Bytes.ofLong(schema.version() + 1).concat(Bytes.ofLong(node.loop().randomLong())))));
-        for (String table : missingIn(after, before)) mutations.add(new Mutation.Put(SchemaRows.GARBAGE.concat(Bytes.utf8(table)), Bytes.EMPTY));
-        Condition unchanged = stamp.equals(SchemaRows.FIRST_STAMP) ? new Condition.Absent(SchemaRows.STAMP) : new Condition.ValueIs(SchemaRows.STAMP, stamp);
+        var mutations =
+                new ArrayList<>(
+                        List.of(
+                                keyspaceRow(change.keyspace(), after),
+                                new Mutation.Put(
+                                        SchemaRows.STAMP,
+                                        Bytes.ofLong(schema.version() + 1)
+                                                .concat(Bytes.ofLong(node.loop().randomLong())))));
+        for (String table : missingIn(after, before))
+            mutations.add(
+                    new Mutation.Put(SchemaRows.GARBAGE.concat(Bytes.utf8(table)), Bytes.EMPTY));
+        Condition unchanged =
+                stamp.equals(SchemaRows.FIRST_STAMP)
+                        ? new Condition.Absent(SchemaRows.STAMP)
+                        : new Condition.ValueIs(SchemaRows.STAMP, stamp);
         List<String> created = missingIn(before, after);
-        Runnable write = () -> follower.write(List.of(unchanged), mutations, outcome -> written(outcome, change, schema.version() + 1, created, number));
+        Runnable write =
+                () ->
+                        follower.write(
+                                List.of(unchanged),
+                                mutations,
+                                outcome ->
+                                        written(
+                                                outcome,
+                                                change,
+                                                schema.version() + 1,
+                                                created,
+                                                number));
         if (after == null) write.run();
-        else if (before != null && !before.replication().equals(after.replication())) each(Storage.names(after).iterator(), (table, done) -> store.alter(table, replication(after), done), write);
-        else each(created.iterator(), (table, done) -> store.create(table, replication(after), done), write);
+        else if (before != null && !before.replication().equals(after.replication()))
+            each(
+                    Storage.names(after).iterator(),
+                    (table, done) -> store.alter(table, replication(after), done),
+                    write);
+        else
+            each(
+                    created.iterator(),
+                    (table, done) -> store.create(table, replication(after), done),
+                    write);
     }
 
     private Replication replication(Keyspace keyspace) {
-        boolean hasRegions = node.view().nodes().stream().anyMatch(each -> !each.locality().region().isEmpty());
+        boolean hasRegions =
+                node.view().nodes().stream().anyMatch(each -> !each.locality().region().isEmpty());
         return hasRegions ? Storage.replication(keyspace) : Replication.of(keyspace.replicas());
     }
 
     private Keyspace withStorage(Keyspace keyspace) {
         Keyspace stored = keyspace;
-        for (Table table : keyspace.tables().values()) if (table.storage().isEmpty()) stored = stored.withTable(Storage.renew(table, node.loop()::randomLong));
+        for (Table table : keyspace.tables().values())
+            if (table.storage().isEmpty())
+                stored = stored.withTable(Storage.renew(table, node.loop()::randomLong));
         return stored;
     }
 
@@ -131,8 +197,15 @@ public final class SchemaWriter {
         Bytes key = SchemaRows.KEYSPACE.concat(Bytes.utf8(name));
         if (keyspace == null) return new Mutation.Delete(key);
         Bytes value = KeyspaceCodec.encode(keyspace);
-        check(value.length() <= MAX_KEYSPACE_BYTES, "The schema of keyspace {} would be larger than {} bytes; use another keyspace", name, MAX_KEYSPACE_BYTES);
-        check(value.length() + follower.bytesBeside(name) <= MAX_SCHEMA_BYTES, "The schema would be larger than {} bytes; drop tables first", MAX_SCHEMA_BYTES);
+        check(
+                value.length() <= MAX_KEYSPACE_BYTES,
+                "The schema of keyspace {} would be larger than {} bytes; use another keyspace",
+                name,
+                MAX_KEYSPACE_BYTES);
+        check(
+                value.length() + follower.bytesBeside(name) <= MAX_SCHEMA_BYTES,
+                "The schema would be larger than {} bytes; drop tables first",
+                MAX_SCHEMA_BYTES);
         return new Mutation.Put(key, value);
     }
 
@@ -142,28 +215,48 @@ public final class SchemaWriter {
         return List.copyOf(names);
     }
 
-    private void each(Iterator<String> tables, BiConsumer<String, Consumer<StoreOutcome>> action, Runnable then) {
+    private void each(
+            Iterator<String> tables,
+            BiConsumer<String, Consumer<StoreOutcome>> action,
+            Runnable then) {
         if (!tables.hasNext()) {
             then.run();
             return;
         }
-        action.accept(tables.next(), outcome -> node.loop().execute(() -> guarded(() -> {
-            StoreErrors.requireDone(outcome);
-            each(tables, action, then);
-        })));
+        action.accept(
+                tables.next(),
+                outcome ->
+                        node.loop()
+                                .execute(() ->
+                                        guarded(() -> {
+                                            StoreErrors.requireDone(outcome);
+                                            each(tables, action, then);
+                                        })));
     }
 
-    private void written(Outcome outcome, SchemaChange change, long version, List<String> created, int number) {
-        if (outcome instanceof Outcome.Done done && !(done.result() instanceof Result.ConditionFailed)) {
+    private void written(
+            Outcome outcome, SchemaChange change, long version, List<String> created, int number) {
+        if (outcome instanceof Outcome.Done done
+                && !(done.result() instanceof Result.ConditionFailed)) {
             Job job = finish();
-            awaitAgreement(version, () -> {
-                if (!job.needsAllNodes || isAnnounced(version, _ -> true)) job.done.accept(change);
-                else job.failed.accept(new CqlException(ErrorKind.TRUNCATE, "Error during truncate: not all nodes have confirmed it, but it will reach them"));
-            });
+            awaitAgreement(
+                    version,
+                    () -> {
+                        if (!job.needsAllNodes || isAnnounced(version, _ -> true))
+                            job.done.accept(change);
+                        else
+                            job.failed.accept(
+                                    new CqlException(
+                                            ErrorKind.TRUNCATE,
+                                            "Error during truncate: not all nodes have confirmed it, but it will reach them"));
+                    });
             return;
         }
         if (outcome instanceof Outcome.Unknown(String reason)) {
-            fail(StoreErrors.timedOut(new StoreOutcome.Timeout(Level.QUORUM, 0, 1, StoreOutcome.Step.SIMPLE, reason)));
+            fail(
+                    StoreErrors.timedOut(
+                            new StoreOutcome.Timeout(
+                                    Level.QUORUM, 0, 1, StoreOutcome.Step.SIMPLE, reason)));
             return;
         }
         // These names are this attempt's alone, and no schema has them.
@@ -173,32 +266,50 @@ public final class SchemaWriter {
     }
 
     private static CqlException notWritten(Outcome outcome) {
-        if (outcome instanceof Outcome.Done) return new CqlException(ErrorKind.OVERLOADED, "other nodes keep changing the schema; retry later");
-        String reason = outcome instanceof Outcome.Refused refused ? refused.message() : "its table does not answer";
-        return new CqlException(ErrorKind.UNAVAILABLE, "The schema was not changed: " + reason, new BodyWriter().int16(Level.QUORUM.ordinal()).int32(1).int32(0).toBytes());
+        if (outcome instanceof Outcome.Done)
+            return new CqlException(
+                    ErrorKind.OVERLOADED, "other nodes keep changing the schema; retry later");
+        String reason =
+                outcome instanceof Outcome.Refused refused
+                        ? refused.message()
+                        : "its table does not answer";
+        return new CqlException(
+                ErrorKind.UNAVAILABLE,
+                "The schema was not changed: " + reason,
+                new BodyWriter().int16(Level.QUORUM.ordinal()).int32(1).int32(0).toBytes());
     }
 
     private void awaitAgreement(long version, Runnable then) {
         var waiter = new Waiter(version, then);
         waiters.add(waiter);
         wakeWaiters();
-        node.loop().schedule(AGREEMENT_WAIT, () -> {
-            if (waiters.remove(waiter)) then.run();
-        });
+        node.loop()
+                .schedule(
+                        AGREEMENT_WAIT,
+                        () -> {
+                            if (waiters.remove(waiter)) then.run();
+                        });
     }
 
     private void wakeWaiters() {
         for (Waiter waiter : List.copyOf(waiters)) {
-            if (isAnnounced(waiter.version, ClusterNode::isAlive) && waiters.remove(waiter)) waiter.then.run();
+            if (isAnnounced(waiter.version, ClusterNode::isAlive) && waiters.remove(waiter))
+                waiter.then.run();
         }
     }
 
     /// Whether all the chosen nodes that serve CQL write by this version or a later one.
     boolean isAnnounced(long version, Predicate<ClusterNode> chosen) {
-        return follower.schema().version() >= version && gateways().filter(chosen).allMatch(each -> follower.announcedBy(each.id()) >= version);
+        return follower.schema().version() >= version
+                && gateways()
+                        .filter(chosen)
+                        .allMatch(each -> follower.announcedBy(each.id()) >= version);
     }
 
-    Stream<ClusterNode> gateways() { return node.view().nodes().stream().filter(each -> each.address(GatewayKind.CQL).isPresent()); }
+    Stream<ClusterNode> gateways() {
+        return node.view().nodes().stream()
+                .filter(each -> each.address(GatewayKind.CQL).isPresent());
+    }
 
     private void guarded(Runnable step) {
         try {
@@ -208,7 +319,9 @@ public final class SchemaWriter {
         }
     }
 
-    private void fail(RuntimeException error) { finish().failed.accept(error); }
+    private void fail(RuntimeException error) {
+        finish().failed.accept(error);
+    }
 
     private Job finish() {
         Job job = jobs.removeFirst();

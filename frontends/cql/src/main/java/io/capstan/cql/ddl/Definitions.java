@@ -64,29 +64,66 @@ public final class Definitions {
         Keyspace before = schema.keyspace(name);
         SchemaChange change = change(definition, name, before);
         if (change == null || before == null || change.after() == null) return change;
-        return KeyspaceCodec.encode(before).equals(KeyspaceCodec.encode(change.after())) ? null : change;
+        return KeyspaceCodec.encode(before).equals(KeyspaceCodec.encode(change.after()))
+                ? null
+                : change;
     }
 
-    private @Nullable SchemaChange change(Definition definition, String name, @Nullable Keyspace keyspace) {
+    private @Nullable SchemaChange change(
+            Definition definition, String name, @Nullable Keyspace keyspace) {
         return switch (definition) {
             case CreateKeyspace it -> createKeyspace(it, keyspace != null);
-            case AlterKeyspace it -> keyspace == null ? missing(it.lenient(), "Keyspace", name) : alterKeyspace(it, keyspace);
-            case DropKeyspace it -> keyspace == null ? missing(it.lenient(), "Keyspace", name) : new SchemaChange(Verb.DROPPED, Target.KEYSPACE, name, "", null);
-            case CreateTable it -> keyspace == null ? missing(false, "Keyspace", name) : TableCreation.apply(it, keyspace, newId);
-            case AlterTable it -> onTable(it.name(), it.lenient(), (parent, table) -> SchemaChange.updated(parent, TableAlteration.apply(it.alteration(), parent, table)));
-            case DropTable it -> onTable(it.name(), it.lenient(), (parent, table) -> SchemaChange.of(Verb.DROPPED, Target.TABLE, table.name(), parent.withoutTable(table.name())));
-            case CreateType it -> keyspace == null ? missing(false, "Keyspace", name) : UserTypes.create(it, keyspace);
+            case AlterKeyspace it ->
+                    keyspace == null
+                            ? missing(it.lenient(), "Keyspace", name)
+                            : alterKeyspace(it, keyspace);
+            case DropKeyspace it ->
+                    keyspace == null
+                            ? missing(it.lenient(), "Keyspace", name)
+                            : new SchemaChange(Verb.DROPPED, Target.KEYSPACE, name, "", null);
+            case CreateTable it ->
+                    keyspace == null
+                            ? missing(false, "Keyspace", name)
+                            : TableCreation.apply(it, keyspace, newId);
+            case AlterTable it ->
+                    onTable(
+                            it.name(),
+                            it.lenient(),
+                            (parent, table) ->
+                                    SchemaChange.updated(
+                                            parent,
+                                            TableAlteration.apply(it.alteration(), parent, table)));
+            case DropTable it ->
+                    onTable(
+                            it.name(),
+                            it.lenient(),
+                            (parent, table) ->
+                                    SchemaChange.of(
+                                            Verb.DROPPED,
+                                            Target.TABLE,
+                                            table.name(),
+                                            parent.withoutTable(table.name())));
+            case CreateType it ->
+                    keyspace == null
+                            ? missing(false, "Keyspace", name)
+                            : UserTypes.create(it, keyspace);
             case AlterType it -> UserTypes.alter(it, keyspace);
             case DropType it -> UserTypes.drop(it, keyspace);
-            case CreateIndex it -> keyspace == null ? missing(false, "Keyspace", name) : Indexes.create(it, keyspace, newId);
+            case CreateIndex it ->
+                    keyspace == null
+                            ? missing(false, "Keyspace", name)
+                            : Indexes.create(it, keyspace, newId);
             case DropIndex it -> Indexes.drop(it, keyspace);
         };
     }
 
-    private @Nullable SchemaChange onTable(QualifiedName name, boolean lenient, BiFunction<Keyspace, Table, SchemaChange> change) {
+    private @Nullable SchemaChange onTable(
+            QualifiedName name, boolean lenient, BiFunction<Keyspace, Table, SchemaChange> change) {
         Keyspace keyspace = schema.keyspace(name.requireKeyspace());
         Table table = keyspace == null ? null : keyspace.tables().get(name.name());
-        return keyspace == null || table == null ? missing(lenient, "Table", name) : change.apply(keyspace, table);
+        return keyspace == null || table == null
+                ? missing(lenient, "Table", name)
+                : change.apply(keyspace, table);
     }
 
     static @Nullable SchemaChange missing(boolean lenient, String kind, Object name) {
@@ -95,24 +132,49 @@ public final class Definitions {
     }
 
     static CqlException alreadyExists(String keyspace, String table) {
-        String text = table.isEmpty() ? "Cannot add existing keyspace \"" + keyspace + "\"" : "Cannot add already existing table \"" + table + "\" to keyspace \"" + keyspace + "\"";
-        return new CqlException(ErrorKind.ALREADY_EXISTS, text, new BodyWriter().string(keyspace).string(table).toBytes());
+        String text =
+                table.isEmpty()
+                        ? "Cannot add existing keyspace \"" + keyspace + "\""
+                        : "Cannot add already existing table \""
+                                + table
+                                + "\" to keyspace \""
+                                + keyspace
+                                + "\"";
+        return new CqlException(
+                ErrorKind.ALREADY_EXISTS,
+                text,
+                new BodyWriter().string(keyspace).string(table).toBytes());
     }
 
-    static boolean isValidName(String name) { return name.length() <= MAX_TABLE_NAME && NAME.matcher(name).matches(); }
+    static boolean isValidName(String name) {
+        return name.length() <= MAX_TABLE_NAME && NAME.matcher(name).matches();
+    }
 
     private @Nullable SchemaChange createKeyspace(CreateKeyspace statement, boolean exists) {
         String name = statement.name();
-        check(name.length() <= MAX_KEYSPACE_NAME, "Keyspace name must not be more than {} characters long (got {} characters for \"{}\")", MAX_KEYSPACE_NAME, name.length(), name);
-        check(isValidName(name), "Keyspace name must not be empty and must contain alphanumeric or underscore characters only (got \"{}\")", name);
-        Keyspace created = configure(new Keyspace(name, new TreeMap<>(), true, new TreeMap<>(), new TreeMap<>()), statement.properties());
-        if (created.replication().isEmpty()) throw invalid("Missing mandatory option 'replication'");
+        check(
+                name.length() <= MAX_KEYSPACE_NAME,
+                "Keyspace name must not be more than {} characters long (got {} characters for \"{}\")",
+                MAX_KEYSPACE_NAME,
+                name.length(),
+                name);
+        check(
+                isValidName(name),
+                "Keyspace name must not be empty and must contain alphanumeric or underscore characters only (got \"{}\")",
+                name);
+        Keyspace created =
+                configure(
+                        new Keyspace(name, new TreeMap<>(), true, new TreeMap<>(), new TreeMap<>()),
+                        statement.properties());
+        if (created.replication().isEmpty())
+            throw invalid("Missing mandatory option 'replication'");
         if (exists && !statement.lenient()) throw alreadyExists(name, "");
         return exists ? null : SchemaChange.of(Verb.CREATED, Target.KEYSPACE, "", created);
     }
 
     private SchemaChange alterKeyspace(AlterKeyspace statement, Keyspace keyspace) {
-        return SchemaChange.of(Verb.UPDATED, Target.KEYSPACE, "", configure(keyspace, statement.properties()));
+        return SchemaChange.of(
+                Verb.UPDATED, Target.KEYSPACE, "", configure(keyspace, statement.properties()));
     }
 
     private Keyspace configure(Keyspace keyspace, Map<String, Property> properties) {
@@ -120,30 +182,52 @@ public final class Definitions {
         boolean durable = keyspace.durableWrites();
         for (var property : properties.entrySet()) {
             switch (property.getKey()) {
-                case "replication" -> replication = replication(keyspace.name(), Options.entries(property.getKey(), property.getValue()));
-                case "durable_writes" -> durable = Options.isTrue(Options.text(property.getKey(), property.getValue()));
+                case "replication" ->
+                        replication =
+                                replication(
+                                        keyspace.name(),
+                                        Options.entries(property.getKey(), property.getValue()));
+                case "durable_writes" ->
+                        durable =
+                                Options.isTrue(
+                                        Options.text(property.getKey(), property.getValue()));
                 default -> throw CqlException.syntax("Unknown property '{}'", property.getKey());
             }
         }
-        return new Keyspace(keyspace.name(), replication, durable, keyspace.types(), keyspace.tables());
+        return new Keyspace(
+                keyspace.name(), replication, durable, keyspace.types(), keyspace.tables());
     }
 
     private SortedMap<String, String> replication(String keyspace, Map<String, String> given) {
         var options = new TreeMap<>(given);
         String strategy = options.remove("class");
-        if (strategy == null) throw CqlException.configuration("Missing replication strategy class");
+        if (strategy == null)
+            throw CqlException.configuration("Missing replication strategy class");
         if (!strategy.contains(".")) strategy = LOCATOR + strategy;
         boolean simple = strategy.equals(LOCATOR + "SimpleStrategy");
-        if (!simple && !strategy.equals(LOCATOR + "NetworkTopologyStrategy")) throw CqlException.configuration("Unable to find replication strategy class '{}'", strategy);
+        if (!simple && !strategy.equals(LOCATOR + "NetworkTopologyStrategy"))
+            throw CqlException.configuration(
+                    "Unable to find replication strategy class '{}'", strategy);
         if (options.isEmpty()) options.put("replication_factor", "1");
         String everywhere = simple ? null : options.remove("replication_factor");
-        if (everywhere != null) for (String dataCenter : dataCenters) options.putIfAbsent(dataCenter, everywhere);
+        if (everywhere != null)
+            for (String dataCenter : dataCenters) options.putIfAbsent(dataCenter, everywhere);
         for (var option : options.entrySet()) {
-            if (simple ? !option.getKey().equals("replication_factor") : !dataCenters.contains(option.getKey())) {
-                throw CqlException.configuration("Unrecognized strategy option {" + option.getKey() + "} passed to {} for keyspace {}", strategy.substring(LOCATOR.length()), keyspace);
+            if (simple
+                    ? !option.getKey().equals("replication_factor")
+                    : !dataCenters.contains(option.getKey())) {
+                throw CqlException.configuration(
+                        "Unrecognized strategy option {"
+                                + option.getKey()
+                                + "} passed to {} for keyspace {}",
+                        strategy.substring(LOCATOR.length()),
+                        keyspace);
             }
-            if (!option.getValue().matches("-?\\d{1,6}")) throw CqlException.configuration("For input string: \"{}\"", option.getValue());
-            if (option.getValue().startsWith("-")) throw CqlException.configuration("Replication factor must be non-negative, found {}", option.getValue());
+            if (!option.getValue().matches("-?\\d{1,6}"))
+                throw CqlException.configuration("For input string: \"{}\"", option.getValue());
+            if (option.getValue().startsWith("-"))
+                throw CqlException.configuration(
+                        "Replication factor must be non-negative, found {}", option.getValue());
         }
         options.put("class", strategy);
         return options;

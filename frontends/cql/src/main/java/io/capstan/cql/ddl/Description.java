@@ -26,10 +26,24 @@ public record Description(String keyspace, String type, String name, String stat
     /// `withContents` adds its types, tables and indexes.
     public static List<Description> of(Keyspace keyspace, boolean withContents, boolean internals) {
         var replication = new LinkedHashMap<>(keyspace.replication());
-        replication.putFirst("class", keyspace.replication().getOrDefault("class", "").replace("org.apache.cassandra.locator.", ""));
+        replication.putFirst(
+                "class",
+                keyspace.replication()
+                        .getOrDefault("class", "")
+                        .replace("org.apache.cassandra.locator.", ""));
         var rows = new ArrayList<Description>();
-        rows.add(new Description(keyspace.name(), "keyspace", keyspace.name(),
-                "CREATE KEYSPACE " + quote(keyspace.name()) + " WITH replication = " + literal(replication) + "  AND durable_writes = " + keyspace.durableWrites() + ";"));
+        rows.add(
+                new Description(
+                        keyspace.name(),
+                        "keyspace",
+                        keyspace.name(),
+                        "CREATE KEYSPACE "
+                                + quote(keyspace.name())
+                                + " WITH replication = "
+                                + literal(replication)
+                                + "  AND durable_writes = "
+                                + keyspace.durableWrites()
+                                + ";"));
         if (!withContents) return rows;
         for (UserType type : KeyspaceCodec.typesInOrder(keyspace)) rows.add(of(type));
         for (Table table : keyspace.tables().values()) rows.addAll(of(table, internals));
@@ -37,8 +51,17 @@ public record Description(String keyspace, String type, String name, String stat
     }
 
     public static Description of(UserType type) {
-        var text = new StringJoiner(",\n    ", "CREATE TYPE " + quote(type.keyspace()) + "." + quote(type.name()) + " (\n    ", "\n);");
-        for (int i = 0; i < type.names().size(); i++) text.add(quote(type.names().get(i)) + " " + type.fields().get(i));
+        var text =
+                new StringJoiner(
+                        ",\n    ",
+                        "CREATE TYPE "
+                                + quote(type.keyspace())
+                                + "."
+                                + quote(type.name())
+                                + " (\n    ",
+                        "\n);");
+        for (int i = 0; i < type.names().size(); i++)
+            text.add(quote(type.names().get(i)) + " " + type.fields().get(i));
         return new Description(type.keyspace(), "type", type.name(), text.toString());
     }
 
@@ -47,40 +70,96 @@ public record Description(String keyspace, String type, String name, String stat
         var options = new StringJoiner("\n    AND ", " WITH ", ";");
         if (internals) options.add("ID = " + Uuids.text(table.id()));
         if (!table.clustering().isEmpty()) {
-            options.add("CLUSTERING ORDER BY (" + joined(table.clustering(), column -> quote(column.name()) + (column.descending() ? " DESC" : " ASC")) + ")");
+            options.add(
+                    "CLUSTERING ORDER BY ("
+                            + joined(
+                                    table.clustering(),
+                                    column ->
+                                            quote(column.name())
+                                                    + (column.descending() ? " DESC" : " ASC"))
+                            + ")");
         }
         for (TableOption option : TableOption.values()) {
-            String value = option.scalar() == null ? literal(option.entries(table.options())) : option.text(table.options());
-            options.add(option + " = " + (option.scalar() == Scalar.TEXT ? Identifiers.quoteText(value) : value));
+            String value =
+                    option.scalar() == null
+                            ? literal(option.entries(table.options()))
+                            : option.text(table.options());
+            options.add(
+                    option
+                            + " = "
+                            + (option.scalar() == Scalar.TEXT
+                                    ? Identifiers.quoteText(value)
+                                    : value));
         }
         var rows = new ArrayList<Description>();
-        rows.add(new Description(table.keyspace(), "table", table.name(), "CREATE TABLE " + table + columns(table) + options));
-        table.indexes().stream().sorted(Comparator.comparing(Index::name)).forEach(index -> rows.add(of(table, index)));
+        rows.add(
+                new Description(
+                        table.keyspace(),
+                        "table",
+                        table.name(),
+                        "CREATE TABLE " + table + columns(table) + options));
+        table.indexes().stream()
+                .sorted(Comparator.comparing(Index::name))
+                .forEach(index -> rows.add(of(table, index)));
         return rows;
     }
 
     public static Description of(Table table, Index index) {
-        String head = (index.attached() ? "CREATE CUSTOM INDEX " : "CREATE INDEX ") + quote(index.name());
-        return new Description(table.keyspace(), "index", index.name(), head + " ON " + table + " (" + index.target(table) + (index.attached() ? ") USING '" + index.attachedAs() + "';" : ");"));
+        String head =
+                (index.attached() ? "CREATE CUSTOM INDEX " : "CREATE INDEX ") + quote(index.name());
+        return new Description(
+                table.keyspace(),
+                "index",
+                index.name(),
+                head
+                        + " ON "
+                        + table
+                        + " ("
+                        + index.target(table)
+                        + (index.attached() ? ") USING '" + index.attachedAs() + "';" : ");"));
     }
 
     private static String columns(Table table) {
         boolean simpleKey = table.partitionKey().size() == 1 && table.clustering().isEmpty();
         var text = new StringJoiner(",\n    ", " (\n    ", "\n)");
-        for (Column column : table.columns().stream().sorted(Comparator.comparing(Column::role).thenComparing(each -> each.type().isMultiCell())).toList()) {
-            text.add(quote(column.name()) + " " + column.type() + (column.isStatic() ? " static" : simpleKey && column.isKey() ? " PRIMARY KEY" : ""));
+        for (Column column :
+                table.columns().stream()
+                        .sorted(
+                                Comparator.comparing(Column::role)
+                                        .thenComparing(each -> each.type().isMultiCell()))
+                        .toList()) {
+            text.add(
+                    quote(column.name())
+                            + " "
+                            + column.type()
+                            + (column.isStatic()
+                                    ? " static"
+                                    : simpleKey && column.isKey() ? " PRIMARY KEY" : ""));
         }
         if (simpleKey) return text.toString();
         String partition = joined(table.partitionKey(), column -> quote(column.name()));
-        String clustering = table.clustering().isEmpty() ? "" : ", " + joined(table.clustering(), column -> quote(column.name()));
-        return text.add("PRIMARY KEY (" + (table.partitionKey().size() > 1 ? "(" + partition + ")" : partition) + clustering + ")").toString();
+        String clustering =
+                table.clustering().isEmpty()
+                        ? ""
+                        : ", " + joined(table.clustering(), column -> quote(column.name()));
+        return text.add(
+                        "PRIMARY KEY ("
+                                + (table.partitionKey().size() > 1
+                                        ? "(" + partition + ")"
+                                        : partition)
+                                + clustering
+                                + ")")
+                .toString();
     }
 
-    private static String joined(List<Column> columns, Function<Column, String> text) { return columns.stream().map(text).collect(Collectors.joining(", ")); }
+    private static String joined(List<Column> columns, Function<Column, String> text) {
+        return columns.stream().map(text).collect(Collectors.joining(", "));
+    }
 
     private static String literal(Map<String, String> entries) {
         var text = new StringJoiner(", ", "{", "}");
-        entries.forEach((key, value) -> text.add(Identifiers.quoteText(key) + ": " + Identifiers.quoteText(value)));
+        entries.forEach((key, value) ->
+                text.add(Identifiers.quoteText(key) + ": " + Identifiers.quoteText(value)));
         return text.toString();
     }
 }

@@ -6,12 +6,10 @@ import io.capstan.cql.schema.Column;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.syntax.Definition;
-import io.capstan.cql.type.Elements;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keyspace;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Scalar;
 import java.util.stream.Stream;
 import io.capstan.cql.schema.Table;
 import static io.capstan.cql.error.CqlException.invalid;
@@ -22,7 +20,8 @@ import io.capstan.cql.schema.Index.Part;
 final class Indexes {
     private Indexes() {}
 
-    static @Nullable SchemaChange create(Definition.CreateIndex statement, Keyspace keyspace, Bytes id) {
+    static @Nullable SchemaChange create(
+            Definition.CreateIndex statement, Keyspace keyspace, Bytes id) {
         Table table = keyspace.tables().get(statement.table().name());
         if (table == null) return Definitions.missing(false, "Table", statement.table().name());
         String given = statement.name();
@@ -32,28 +31,52 @@ final class Indexes {
         }
         check(!table.hasCounters(), "Secondary indexes on counter tables aren't supported");
         String attachedAs = isAttached(statement) ? requireNonNull(statement.using()) : "";
-        check(!statement.targets().isEmpty(), "Only CUSTOM indexes can be created without specifying a target column");
+        check(
+                !statement.targets().isEmpty(),
+                "Only CUSTOM indexes can be created without specifying a target column");
         check(statement.targets().size() == 1, "Only CUSTOM indexes support multiple columns");
         Definition.IndexTarget target = statement.targets().getFirst();
         Column column = table.require(target.column());
         checkColumn(table, column);
-        var index = new Index(id.slice(0, 4), given == null ? freeName(keyspace, table, column) : given, column.id(), part(column, target.part()), attachedAs, false);
+        var index =
+                new Index(
+                        id.slice(0, 4),
+                        given == null ? freeName(keyspace, table, column) : given,
+                        column.id(),
+                        part(column, target.part()),
+                        attachedAs,
+                        false);
         check(Definitions.isValidName(index.name()), "Illegal index name {}", index.name());
         for (Index other : table.indexes()) {
-            if (other.column() != column.id() || other.part() != index.part() || other.attached() != index.attached()) continue;
-            check(statement.lenient(), "Index {} is a duplicate of existing index {}", index.name(), other.name());
+            if (other.column() != column.id()
+                    || other.part() != index.part()
+                    || other.attached() != index.attached()) continue;
+            check(
+                    statement.lenient(),
+                    "Index {} is a duplicate of existing index {}",
+                    index.name(),
+                    other.name());
             return null;
         }
-        return SchemaChange.updated(keyspace, table.withIndexes(Stream.concat(table.indexes().stream(), Stream.of(index)).toList()));
+        return SchemaChange.updated(
+                keyspace,
+                table.withIndexes(
+                        Stream.concat(table.indexes().stream(), Stream.of(index)).toList()));
     }
 
     private static boolean isAttached(Definition.CreateIndex statement) {
         String using = statement.using();
-        check(using != null || !statement.custom(), "CUSTOM index requires specifiying the index class");
-        check(using != null || statement.properties().isEmpty(), "Cannot specify options for a non-CUSTOM index");
+        check(
+                using != null || !statement.custom(),
+                "CUSTOM index requires specifiying the index class");
+        check(
+                using != null || statement.properties().isEmpty(),
+                "Cannot specify options for a non-CUSTOM index");
         if (!statement.properties().isEmpty()) throw CqlException.unsupported("options of indexes");
         if (using == null || using.equals("legacy_local_table")) return false;
-        if (!using.matches("(?i)sai|(org\\.apache\\.cassandra\\.index\\.sai\\.)?StorageAttachedIndex")) throw CqlException.unsupported("indexes USING '" + using + "'");
+        if (!using.matches(
+                "(?i)sai|(org\\.apache\\.cassandra\\.index\\.sai\\.)?StorageAttachedIndex"))
+            throw CqlException.unsupported("indexes USING '" + using + "'");
         return true;
     }
 
@@ -62,19 +85,44 @@ final class Indexes {
         if (type.hasDuration()) {
             throw invalid("Secondary indexes are not supported on {}", type.durationKind());
         }
-        if (type instanceof CqlType.VectorType) throw CqlException.unsupported("indexes on vectors");
-        check(!column.isPartitionKey() || table.partitionKey().size() > 1, "Cannot create secondary index on the only partition key column {}", column);
-        check(type.isCollection() || !type.isMultiCell(), "Cannot create index on non-frozen UDT column {}", column);
+        if (type instanceof CqlType.VectorType)
+            throw CqlException.unsupported("indexes on vectors");
+        check(
+                !column.isPartitionKey() || table.partitionKey().size() > 1,
+                "Cannot create secondary index on the only partition key column {}",
+                column);
+        check(
+                type.isCollection() || !type.isMultiCell(),
+                "Cannot create index on non-frozen UDT column {}",
+                column);
     }
 
     private static Part part(Column column, String written) {
         CqlType type = column.type();
         boolean frozen = type.isCollection() && !type.isMultiCell();
-        Part part = written.isEmpty() ? type.isCollection() ? Part.VALUES : Part.WHOLE : Part.valueOf(written.toUpperCase(Locale.ROOT));
-        check(!frozen || part == Part.FULL, "Cannot create {}() index on frozen column {}. Frozen collections are immutable and must be fully indexed by using the 'full({})' modifier", part.name().toLowerCase(Locale.ROOT), column, column);
-        check(frozen || part != Part.FULL, "full() indexes can only be created on frozen collections");
-        check(type.isCollection() || part == Part.WHOLE, "Cannot create {}() index on {}. Non-collection columns only support simple indexes", written, column);
-        check(type instanceof CqlType.MapType || (part != Part.KEYS && part != Part.ENTRIES), "Cannot create index on {} of column {} with non-map type", written, column);
+        Part part =
+                written.isEmpty()
+                        ? type.isCollection() ? Part.VALUES : Part.WHOLE
+                        : Part.valueOf(written.toUpperCase(Locale.ROOT));
+        check(
+                !frozen || part == Part.FULL,
+                "Cannot create {}() index on frozen column {}. Frozen collections are immutable and must be fully indexed by using the 'full({})' modifier",
+                part.name().toLowerCase(Locale.ROOT),
+                column,
+                column);
+        check(
+                frozen || part != Part.FULL,
+                "full() indexes can only be created on frozen collections");
+        check(
+                type.isCollection() || part == Part.WHOLE,
+                "Cannot create {}() index on {}. Non-collection columns only support simple indexes",
+                written,
+                column);
+        check(
+                type instanceof CqlType.MapType || (part != Part.KEYS && part != Part.ENTRIES),
+                "Cannot create index on {} of column {} with non-map type",
+                written,
+                column);
         return part;
     }
 
@@ -85,10 +133,17 @@ final class Indexes {
         return name;
     }
 
-    static @Nullable SchemaChange drop(Definition.DropIndex statement, @Nullable Keyspace keyspace) {
+    static @Nullable SchemaChange drop(
+            Definition.DropIndex statement, @Nullable Keyspace keyspace) {
         String name = statement.name().name();
         Table table = keyspace == null ? null : keyspace.tableWithIndex(name);
-        if (keyspace == null || table == null) return Definitions.missing(statement.lenient(), "Index", statement.name());
-        return SchemaChange.updated(keyspace, table.withIndexes(table.indexes().stream().filter(index -> !index.name().equals(name)).toList()));
+        if (keyspace == null || table == null)
+            return Definitions.missing(statement.lenient(), "Index", statement.name());
+        return SchemaChange.updated(
+                keyspace,
+                table.withIndexes(
+                        table.indexes().stream()
+                                .filter(index -> !index.name().equals(name))
+                                .toList()));
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.cql.error;
 
 import io.capstan.core.Bytes;
 import org.jspecify.annotations.Nullable;
+
 /// Ends a request with an error for its client. It never leaves the gateway.
 public final class CqlException extends RuntimeException {
     private final ErrorKind kind;
@@ -16,7 +17,9 @@ public final class CqlException extends RuntimeException {
         this.details = details;
     }
 
-    public CqlException(ErrorKind kind, String text) { this(kind, text, Bytes.EMPTY); }
+    public CqlException(ErrorKind kind, String text) {
+        this(kind, text, Bytes.EMPTY);
+    }
 
     /// Each `{}` in the message stands for the next argument.
     public static CqlException invalid(String message, @Nullable Object... arguments) {
@@ -57,9 +60,15 @@ public final class CqlException extends RuntimeException {
         return text.append(message, from, message.length()).toString();
     }
 
-    public ErrorKind kind() { return kind; }
+    public ErrorKind kind() {
+        return kind;
+    }
 
-    public String text() { return text; }
+    public String text() {
+        return text;
+    }
 
-    public Bytes details() { return details; }
+    public Bytes details() {
+        return details;
+    }
 }

@@ -38,7 +38,11 @@ public final class CqlParser {
         while (parser.in.at(";")) parser.in.next();
         parser.in.expect(Sort.END);
         int markers = parser.expressions.markers();
-        check(markers <= MAX_MARKERS, "Too many markers(?). {} markers exceed the allowed maximum of {}", markers, MAX_MARKERS);
+        check(
+                markers <= MAX_MARKERS,
+                "Too many markers(?). {} markers exceed the allowed maximum of {}",
+                markers,
+                MAX_MARKERS);
         return new Parsed(statement, markers);
     }
 
@@ -51,29 +55,56 @@ public final class CqlParser {
             if (!in.take("table")) in.take("columnfamily");
             return new Statement.Truncate(in.qualifiedName());
         }
-        if (in.at("grant") || in.at("revoke") || in.at("list")) throw DefinitionParser.refuseRoles();
-        if (in.at("create") || in.at("alter") || in.at("drop")) return new DefinitionParser(in, expressions).definition();
+        if (in.at("grant") || in.at("revoke") || in.at("list"))
+            throw DefinitionParser.refuseRoles();
+        if (in.at("create") || in.at("alter") || in.at("drop"))
+            return new DefinitionParser(in, expressions).definition();
         return modification();
     }
 
     private Statement select() {
         boolean json = takeModifier("json");
         boolean distinct = takeModifier("distinct");
-        List<Statement.Selected> selectors = in.take("*") ? List.of() : in.separated(",", () -> new Statement.Selected(expressions.selector(), in.take("as") ? in.name() : null));
+        List<Statement.Selected> selectors =
+                in.take("*")
+                        ? List.of()
+                        : in.separated(
+                                ",",
+                                () ->
+                                        new Statement.Selected(
+                                                expressions.selector(),
+                                                in.take("as") ? in.name() : null));
         in.expect("from");
         QualifiedName table = in.qualifiedName();
         List<Relation> where = in.at("where") ? where() : List.of();
-        List<Expression> groupBy = in.take("group", "by") ? in.separated(",", expressions::selector) : List.of();
-        List<Statement.Ordering> orderBy = in.take("order", "by") ? in.separated(",", this::ordering) : List.of();
-        Expression perPartition = in.take("per", "partition", "limit") ? expressions.integer() : null;
+        List<Expression> groupBy =
+                in.take("group", "by") ? in.separated(",", expressions::selector) : List.of();
+        List<Statement.Ordering> orderBy =
+                in.take("order", "by") ? in.separated(",", this::ordering) : List.of();
+        Expression perPartition =
+                in.take("per", "partition", "limit") ? expressions.integer() : null;
         Expression limit = in.take("limit") ? expressions.integer() : null;
-        return new Statement.Select(table, json, distinct, selectors, where, groupBy, orderBy, perPartition, limit, in.take("allow", "filtering"));
+        return new Statement.Select(
+                table,
+                json,
+                distinct,
+                selectors,
+                where,
+                groupBy,
+                orderBy,
+                perPartition,
+                limit,
+                in.take("allow", "filtering"));
     }
 
     /// A column may have the name of the modifier.
     private boolean takeModifier(String word) {
         Token next = in.peek(1);
-        return !next.is("from") && !next.is(",") && !next.is("as") && !next.is(".") && in.take(word);
+        return !next.is("from")
+                && !next.is(",")
+                && !next.is("as")
+                && !next.is(".")
+                && in.take(word);
     }
 
     private Statement.Ordering ordering() {
@@ -111,8 +142,12 @@ public final class CqlParser {
     }
 
     private Statement.Action json() {
-        Expression json = expressions.atMarker() ? expressions.marker() : new Expression.Literal(Expression.Kind.STRING, in.expect(Sort.STRING));
-        return new Statement.InsertJson(json, !in.take("default", "null") && in.take("default", "unset"));
+        Expression json =
+                expressions.atMarker()
+                        ? expressions.marker()
+                        : new Expression.Literal(Expression.Kind.STRING, in.expect(Sort.STRING));
+        return new Statement.InsertJson(
+                json, !in.take("default", "null") && in.take("default", "unset"));
     }
 
     private Statement.Modification update() {
@@ -126,8 +161,10 @@ public final class CqlParser {
     private Statement.Assignment assignment() {
         Expression target = expressions.target();
         boolean whole = target instanceof Expression.ColumnName;
-        if (whole && in.take("+=")) return new Statement.Assignment(target, Change.ADD, expressions.term());
-        if (whole && in.take("-=")) return new Statement.Assignment(target, Change.SUBTRACT, expressions.term());
+        if (whole && in.take("+="))
+            return new Statement.Assignment(target, Change.ADD, expressions.term());
+        if (whole && in.take("-="))
+            return new Statement.Assignment(target, Change.SUBTRACT, expressions.term());
         in.expect("=");
         if (whole && expressions.isColumn(0) && (in.peek(1).is("+") || in.peek(1).is("-"))) {
             expectSame(target, "X = X + <value>");
@@ -141,19 +178,25 @@ public final class CqlParser {
     }
 
     private void expectSame(Expression column, String form) {
-        if (!in.name().equals(column.toString())) throw CqlException.syntax("Only expressions of the form {} are supported.", form);
+        if (!in.name().equals(column.toString()))
+            throw CqlException.syntax("Only expressions of the form {} are supported.", form);
     }
 
     private Statement.Modification delete() {
-        List<Expression> targets = in.at("from") ? List.of() : in.separated(",", expressions::target);
+        List<Expression> targets =
+                in.at("from") ? List.of() : in.separated(",", expressions::target);
         in.expect("from");
-        return new Statement.Modification(in.qualifiedName(), new Statement.Delete(targets), using(false), where(), guard());
+        return new Statement.Modification(
+                in.qualifiedName(), new Statement.Delete(targets), using(false), where(), guard());
     }
 
     private Statement.Guard guard() {
         if (!in.take("if")) return new Statement.Guard(false, false, List.of());
         if (in.take("exists")) return new Statement.Guard(true, false, List.of());
-        return new Statement.Guard(false, false, in.separated("and", () -> expressions.condition(expressions.target())));
+        return new Statement.Guard(
+                false,
+                false,
+                in.separated("and", () -> expressions.condition(expressions.target())));
     }
 
     private Statement.Using using(boolean allowsTtl) {
@@ -168,7 +211,12 @@ public final class CqlParser {
     }
 
     private Statement batch() {
-        var kind = in.take("unlogged") ? Statement.BatchKind.UNLOGGED : in.take("counter") ? Statement.BatchKind.COUNTER : Statement.BatchKind.LOGGED;
+        var kind =
+                in.take("unlogged")
+                        ? Statement.BatchKind.UNLOGGED
+                        : in.take("counter")
+                                ? Statement.BatchKind.COUNTER
+                                : Statement.BatchKind.LOGGED;
         in.expect("batch");
         Statement.Using using = using(true);
         var statements = new ArrayList<Statement.Modification>();
@@ -181,11 +229,20 @@ public final class CqlParser {
 
     private Statement describe() {
         Subject subject = subject();
-        boolean named = switch (subject) {
-            case KEYSPACE, ONLY_KEYSPACE -> in.peek().isName();
-            case TABLE, INDEX, TYPE, ELEMENT -> true;
-            case CLUSTER, SCHEMA, FULL_SCHEMA, KEYSPACES, TABLES, TYPES, FUNCTIONS, AGGREGATES -> false;
-        };
+        boolean named =
+                switch (subject) {
+                    case KEYSPACE, ONLY_KEYSPACE -> in.peek().isName();
+                    case TABLE, INDEX, TYPE, ELEMENT -> true;
+                    case CLUSTER,
+                            SCHEMA,
+                            FULL_SCHEMA,
+                            KEYSPACES,
+                            TABLES,
+                            TYPES,
+                            FUNCTIONS,
+                            AGGREGATES ->
+                            false;
+                };
         boolean qualified = in.peek(1).is(".");
         QualifiedName name = named ? in.qualifiedName() : new QualifiedName(in.keyspace(), "");
         return new Statement.Describe(subject, name, qualified, in.take("with", "internals"));
@@ -195,7 +252,8 @@ public final class CqlParser {
         if (in.take("columnfamily")) return Subject.TABLE;
         if (in.take("columnfamilies")) return Subject.TABLES;
         if (in.at("materialized")) throw CqlException.unsupported("materialized views");
-        if (in.at("function") || in.at("aggregate")) throw CqlException.unsupported("user-defined functions and aggregates");
+        if (in.at("function") || in.at("aggregate"))
+            throw CqlException.unsupported("user-defined functions and aggregates");
         for (Subject subject : EnumSet.range(Subject.CLUSTER, Subject.AGGREGATES)) {
             if (in.take(subject.name().toLowerCase(Locale.ROOT).split("_"))) return subject;
         }

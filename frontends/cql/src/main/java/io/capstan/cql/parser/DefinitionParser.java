@@ -27,14 +27,16 @@ final class DefinitionParser {
     }
 
     static CqlException refuseRoles() {
-        return CqlException.unsupported("roles and permissions in CQL. Manage them with `capstan user` or in SQL");
+        return CqlException.unsupported(
+                "roles and permissions in CQL. Manage them with `capstan user` or in SQL");
     }
 
     Definition definition() {
         Token verb = in.next();
         in.take("or", "replace");
         if (in.at("materialized")) throw CqlException.unsupported("materialized views");
-        if (in.at("function") || in.at("aggregate")) throw CqlException.unsupported("user-defined functions and aggregates");
+        if (in.at("function") || in.at("aggregate"))
+            throw CqlException.unsupported("user-defined functions and aggregates");
         if (in.at("trigger")) throw CqlException.unsupported("triggers in CQL");
         if (in.at("role") || in.at("user") || in.at("identity")) throw refuseRoles();
         return verb.is("create") ? create() : verb.is("alter") ? alter() : drop();
@@ -61,7 +63,14 @@ final class DefinitionParser {
         QualifiedName table = in.qualifiedName();
         List<Definition.IndexTarget> targets = in.enclosed("(", ")", this::indexTarget);
         String using = in.take("using") ? in.expect(Sort.STRING) : null;
-        return new Definition.CreateIndex(name, table, lenient, targets, custom, using, in.at("with") ? with() : new TreeMap<>());
+        return new Definition.CreateIndex(
+                name,
+                table,
+                lenient,
+                targets,
+                custom,
+                using,
+                in.at("with") ? with() : new TreeMap<>());
     }
 
     private QualifiedName typeName() {
@@ -98,13 +107,15 @@ final class DefinitionParser {
                 return;
             }
             columns.add(column());
-            if (in.take("primary", "key")) keys.add(new Definition.PrimaryKey(List.of(columns.getLast().name()), List.of()));
+            if (in.take("primary", "key"))
+                keys.add(new Definition.PrimaryKey(List.of(columns.getLast().name()), List.of()));
         });
         var order = new ArrayList<Statement.Ordering>();
         var properties = new LinkedHashMap<String, Property>();
         for (boolean more = in.take("with"); more; more = in.take("and")) {
             if (in.at("compact", "storage")) throw CqlException.unsupported("COMPACT STORAGE");
-            if (in.take("clustering", "order", "by")) order.addAll(in.enclosed("(", ")", this::ordering));
+            if (in.take("clustering", "order", "by"))
+                order.addAll(in.enclosed("(", ")", this::ordering));
             else property(properties);
         }
         return new Definition.CreateTable(name, lenient, columns, keys, order, properties);
@@ -125,7 +136,9 @@ final class DefinitionParser {
         return new Definition.PrimaryKey(partition, clustering);
     }
 
-    private ColumnDefinition field() { return new ColumnDefinition(in.name(), expressions.type(), false); }
+    private ColumnDefinition field() {
+        return new ColumnDefinition(in.name(), expressions.type(), false);
+    }
 
     private ColumnDefinition column() {
         var column = new ColumnDefinition(in.name(), expressions.type(), in.take("static"));
@@ -134,7 +147,8 @@ final class DefinitionParser {
     }
 
     private void refuseMask() {
-        if (in.at("masked") || in.at("drop", "masked")) throw CqlException.unsupported("masked columns");
+        if (in.at("masked") || in.at("drop", "masked"))
+            throw CqlException.unsupported("masked columns");
     }
 
     private Definition alter() {
@@ -146,14 +160,17 @@ final class DefinitionParser {
         if (!table && !in.take("type")) throw in.unexpected();
         boolean lenient = ifExists();
         QualifiedName name = in.qualifiedName();
-        return table ? new Definition.AlterTable(name, lenient, tableAlteration()) : new Definition.AlterType(name, lenient, typeAlteration());
+        return table
+                ? new Definition.AlterTable(name, lenient, tableAlteration())
+                : new Definition.AlterType(name, lenient, typeAlteration());
     }
 
     private Definition.Alteration tableAlteration() {
         if (in.at("with")) return new Definition.SetOptions(with());
         if (in.take("add")) {
             boolean lenient = ifNotExists();
-            return new Definition.Add(in.at("(") ? in.enclosed("(", ")", this::column) : List.of(column()), lenient);
+            return new Definition.Add(
+                    in.at("(") ? in.enclosed("(", ")", this::column) : List.of(column()), lenient);
         }
         if (in.at("drop", "compact", "storage")) throw CqlException.unsupported("COMPACT STORAGE");
         if (!in.take("drop")) return renaming("column");
@@ -197,31 +214,42 @@ final class DefinitionParser {
         if (keyspace) return new Definition.DropKeyspace(in.name(), lenient);
         QualifiedName name = in.qualifiedName();
         if (table) return new Definition.DropTable(name, lenient);
-        return type ? new Definition.DropType(name, lenient) : new Definition.DropIndex(name, lenient);
+        return type
+                ? new Definition.DropType(name, lenient)
+                : new Definition.DropIndex(name, lenient);
     }
 
     private Map<String, Property> with() {
         in.expect("with");
         var properties = new LinkedHashMap<String, Property>();
-        do property(properties); while (in.take("and"));
+        do property(properties);
+        while (in.take("and"));
         return properties;
     }
 
     private void property(Map<String, Property> properties) {
         String name = in.name();
         in.expect("=");
-        Property value = in.at("{") ? entries() : new Definition.Text(in.peek().isName() ? in.name() : constant());
-        if (properties.put(name, value) != null) throw CqlException.syntax("Multiple definitions for property '{}'", name);
+        Property value =
+                in.at("{")
+                        ? entries()
+                        : new Definition.Text(in.peek().isName() ? in.name() : constant());
+        if (properties.put(name, value) != null)
+            throw CqlException.syntax("Multiple definitions for property '{}'", name);
     }
 
     private Property entries() {
         var entries = new TreeMap<String, String>();
-        in.enclosed("{", "}", () -> {
-            String key = constant();
-            in.expect(":");
-            if (entries.put(key, constant()) != null) throw CqlException.syntax("Multiple definition for property {}", key);
-            return key;
-        });
+        in.enclosed(
+                "{",
+                "}",
+                () -> {
+                    String key = constant();
+                    in.expect(":");
+                    if (entries.put(key, constant()) != null)
+                        throw CqlException.syntax("Multiple definition for property {}", key);
+                    return key;
+                });
         return new Definition.Entries(entries);
     }
 
@@ -231,11 +259,19 @@ final class DefinitionParser {
         return constant.text();
     }
 
-    private boolean takeKeyspace() { return in.take("keyspace") || in.take("schema"); }
+    private boolean takeKeyspace() {
+        return in.take("keyspace") || in.take("schema");
+    }
 
-    private boolean takeTable() { return in.take("table") || in.take("columnfamily"); }
+    private boolean takeTable() {
+        return in.take("table") || in.take("columnfamily");
+    }
 
-    private boolean ifExists() { return in.take("if", "exists"); }
+    private boolean ifExists() {
+        return in.take("if", "exists");
+    }
 
-    private boolean ifNotExists() { return in.take("if", "not", "exists"); }
+    private boolean ifNotExists() {
+        return in.take("if", "not", "exists");
+    }
 }

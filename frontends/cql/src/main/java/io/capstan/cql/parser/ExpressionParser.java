@@ -18,17 +18,24 @@ import io.capstan.cql.syntax.Expression.Kind;
 
 /// Reads types, terms, selectors and relations. Only selectors may name columns.
 final class ExpressionParser {
-    private static final List<String> GENERIC_TYPES = List.of("list", "set", "map", "tuple", "frozen");
+    private static final List<String> GENERIC_TYPES =
+            List.of("list", "set", "map", "tuple", "frozen");
 
     private final Tokens in;
     private int markers;
     private boolean selecting;
 
-    ExpressionParser(Tokens in) { this.in = in; }
+    ExpressionParser(Tokens in) {
+        this.in = in;
+    }
 
-    int markers() { return markers; }
+    int markers() {
+        return markers;
+    }
 
-    TypeName type() { return in.nested(this::plainType); }
+    TypeName type() {
+        return in.nested(this::plainType);
+    }
 
     private TypeName plainType() {
         Token first = in.peek();
@@ -41,9 +48,12 @@ final class ExpressionParser {
             check(dimension.length() < 6, "A vector of {} dimensions is too large", dimension);
             return new TypeName.Vector(element, Integer.parseInt(dimension));
         }
-        if (first.sort() == Sort.WORD && GENERIC_TYPES.contains(first.text()) && in.take(first.text(), "<")) {
+        if (first.sort() == Sort.WORD
+                && GENERIC_TYPES.contains(first.text())
+                && in.take(first.text(), "<")) {
             List<TypeName> parts = in.separated(",", this::type);
-            if (!first.is("tuple") && parts.size() != (first.is("map") ? 2 : 1)) throw in.unexpected();
+            if (!first.is("tuple") && parts.size() != (first.is("map") ? 2 : 1))
+                throw in.unexpected();
             in.expect(">");
             return new TypeName.Generic(first.text(), parts);
         }
@@ -60,7 +70,9 @@ final class ExpressionParser {
         return selector;
     }
 
-    Expression term() { return in.nested(this::sum); }
+    Expression term() {
+        return in.nested(this::sum);
+    }
 
     private Expression sum() {
         Expression left = product();
@@ -72,10 +84,13 @@ final class ExpressionParser {
         return left;
     }
 
-    boolean isColumn(int ahead) { return in.peek(ahead).isName() && !isCall(ahead); }
+    boolean isColumn(int ahead) {
+        return in.peek(ahead).isName() && !isCall(ahead);
+    }
 
     private boolean isCall(int ahead) {
-        return in.peek(ahead + 1).is("(") || (in.peek(ahead + 1).is(".") && in.peek(ahead + 3).is("("));
+        return in.peek(ahead + 1).is("(")
+                || (in.peek(ahead + 1).is(".") && in.peek(ahead + 3).is("("));
     }
 
     private Expression product() {
@@ -98,12 +113,16 @@ final class ExpressionParser {
         if (in.at("(")) return parentheses();
         if (in.take("cast", "(")) return cast();
         if (in.take("count", "(", "*", ")")) return new Expression.Call(null, "count", List.of());
-        if (selecting && in.at("count", "(") && in.peek(2).text().equals("1") && in.peek(3).is(")")) {
+        if (selecting
+                && in.at("count", "(")
+                && in.peek(2).text().equals("1")
+                && in.peek(3).is(")")) {
             in.next();
             in.enclosed("(", ")", in::next);
             return new Expression.Call(null, "count", List.of());
         }
-        if ((in.peek().isName() || in.at("token")) && isCall(0)) return selecting ? accessed(call()) : call();
+        if ((in.peek().isName() || in.at("token")) && isCall(0))
+            return selecting ? accessed(call()) : call();
         if (!selecting) {
             if (in.peek().isName()) in.next();
             throw in.unexpected();
@@ -114,23 +133,35 @@ final class ExpressionParser {
     Expression.@Nullable Literal constant() {
         int skip = in.at("-") ? 1 : 0;
         Token token = in.peek(skip);
-        Kind kind = switch (token.sort()) {
-            case INTEGER -> Kind.INTEGER;
-            case FLOAT -> Kind.FLOAT;
-            case DURATION -> Kind.DURATION;
-            case STRING -> skip == 0 ? Kind.STRING : null;
-            case UUID -> skip == 0 ? Kind.UUID : null;
-            case HEX -> skip == 0 ? Kind.HEX : null;
-            case WORD -> token.is("nan") || token.is("infinity") ? Kind.FLOAT : skip == 0 && (token.is("true") || token.is("false")) ? Kind.BOOLEAN : null;
-            case QUOTED_NAME, SYMBOL, END -> null;
-        };
+        Kind kind =
+                switch (token.sort()) {
+                    case INTEGER -> Kind.INTEGER;
+                    case FLOAT -> Kind.FLOAT;
+                    case DURATION -> Kind.DURATION;
+                    case STRING -> skip == 0 ? Kind.STRING : null;
+                    case UUID -> skip == 0 ? Kind.UUID : null;
+                    case HEX -> skip == 0 ? Kind.HEX : null;
+                    case WORD ->
+                            token.is("nan") || token.is("infinity")
+                                    ? Kind.FLOAT
+                                    : skip == 0 && (token.is("true") || token.is("false"))
+                                            ? Kind.BOOLEAN
+                                            : null;
+                    case QUOTED_NAME, SYMBOL, END -> null;
+                };
         if (kind == null) return null;
         String sign = in.take("-") ? "-" : "";
         in.next();
-        return new Expression.Literal(kind, token.is("nan") ? "NaN" : sign + (token.is("infinity") ? "Infinity" : token.text()));
+        return new Expression.Literal(
+                kind,
+                token.is("nan")
+                        ? "NaN"
+                        : sign + (token.is("infinity") ? "Infinity" : token.text()));
     }
 
-    boolean atMarker() { return in.at("?") || in.at(":"); }
+    boolean atMarker() {
+        return in.at("?") || in.at(":");
+    }
 
     Expression marker() {
         String name = in.next().is(":") ? in.name() : null;
@@ -140,7 +171,8 @@ final class ExpressionParser {
     /// The value of a `LIMIT`, `TTL` or `TIMESTAMP`.
     Expression integer() {
         if (atMarker()) return marker();
-        return new Expression.Literal(Kind.INTEGER, (in.take("-") ? "-" : "") + in.expect(Sort.INTEGER));
+        return new Expression.Literal(
+                Kind.INTEGER, (in.take("-") ? "-" : "") + in.expect(Sort.INTEGER));
     }
 
     private Expression braces() {
@@ -183,7 +215,11 @@ final class ExpressionParser {
         if (!first.isName() || !in.peek(close).is(")")) return false;
         if (!selecting || Scalar.named(first.text()) != null) return true;
         Token next = in.peek(close + 1);
-        return next.is("{") || next.is("(") || next.is("?") || next.is("null") || (next.isName() && !next.is("as"));
+        return next.is("{")
+                || next.is("(")
+                || next.is("?")
+                || next.is("null")
+                || (next.isName() && !next.is("as"));
     }
 
     private Expression cast() {
@@ -212,7 +248,8 @@ final class ExpressionParser {
     private Expression subscript(Expression of) {
         selecting = false;
         Expression from = in.at("..") ? null : term();
-        Expression value = from == null || in.at("..") ? range(of, from) : new Expression.Element(of, from);
+        Expression value =
+                from == null || in.at("..") ? range(of, from) : new Expression.Element(of, from);
         selecting = true;
         in.expect("]");
         return value;
@@ -234,7 +271,7 @@ final class ExpressionParser {
     }
 
     Relation relation() {
-        if (in.at("(") && !in.peek(2).is(",") && !in.peek(2).is(")") ) {
+        if (in.at("(") && !in.peek(2).is(",") && !in.peek(2).is(")")) {
             in.next();
             Relation inner = in.nested(this::relation);
             in.expect(")");
@@ -246,18 +283,27 @@ final class ExpressionParser {
         if (left instanceof Expression.Field) throw in.unexpected();
         if (left instanceof Expression.Element) return compared(left);
         if (left instanceof Expression.TupleLiteral && !in.at("in")) {
-            if (!in.peek(1).is("(") && !in.peek(1).is("?") && !in.peek(1).is(":")) throw in.unexpected();
+            if (!in.peek(1).is("(") && !in.peek(1).is("?") && !in.peek(1).is(":"))
+                throw in.unexpected();
             return compared(left);
         }
         if (in.take("like")) return new Relation(left, Operator.LIKE, term());
-        if (in.take("is", "not", "null")) return new Relation(left, Operator.IS_NOT, new Expression.Literal(Kind.NULL, "NULL"));
+        if (in.take("is", "not", "null"))
+            return new Relation(left, Operator.IS_NOT, new Expression.Literal(Kind.NULL, "NULL"));
         return condition(left);
     }
 
     Relation condition(Expression left) {
-        if (in.take("in")) return new Relation(left, Operator.IN, atMarker() ? marker() : new Expression.TupleLiteral(in.enclosed("(", ")", this::term)));
+        if (in.take("in"))
+            return new Relation(
+                    left,
+                    Operator.IN,
+                    atMarker()
+                            ? marker()
+                            : new Expression.TupleLiteral(in.enclosed("(", ")", this::term)));
         if (!(left instanceof Expression.ColumnName) || !in.take("contains")) return compared(left);
-        return new Relation(left, in.take("key") ? Operator.CONTAINS_KEY : Operator.CONTAINS, term());
+        return new Relation(
+                left, in.take("key") ? Operator.CONTAINS_KEY : Operator.CONTAINS, term());
     }
 
     private Relation compared(Expression left) {
@@ -267,5 +313,7 @@ final class ExpressionParser {
         throw in.unexpected();
     }
 
-    private List<Expression> columns() { return in.names().stream().<Expression>map(Expression.ColumnName::new).toList(); }
+    private List<Expression> columns() {
+        return in.names().stream().<Expression>map(Expression.ColumnName::new).toList();
+    }
 }

@@ -27,11 +27,17 @@ final class Tokens {
         tokens = Lexer.split(text);
     }
 
-    @Nullable String keyspace() { return keyspace; }
+    @Nullable String keyspace() {
+        return keyspace;
+    }
 
-    Token peek() { return peek(0); }
+    Token peek() {
+        return peek(0);
+    }
 
-    Token peek(int ahead) { return tokens.get(Math.min(at + ahead, tokens.size() - 1)); }
+    Token peek(int ahead) {
+        return tokens.get(Math.min(at + ahead, tokens.size() - 1));
+    }
 
     Token next() {
         Token token = peek();
@@ -53,7 +59,13 @@ final class Tokens {
 
     void expect(String... words) {
         for (String word : words) {
-            if (!take(word)) throw error("mismatched input '" + shown() + "' expecting '" + word.toUpperCase(Locale.ROOT) + "'");
+            if (!take(word))
+                throw error(
+                        "mismatched input '"
+                                + shown()
+                                + "' expecting '"
+                                + word.toUpperCase(Locale.ROOT)
+                                + "'");
         }
     }
 
@@ -74,7 +86,8 @@ final class Tokens {
 
     <T> List<T> separated(String separator, Supplier<T> element) {
         var elements = new ArrayList<T>();
-        do elements.add(element.get()); while (take(separator));
+        do elements.add(element.get());
+        while (take(separator));
         return elements;
     }
 
@@ -103,12 +116,19 @@ final class Tokens {
 
     /// Counts one more level until the enclosing [#nested] phrase ends.
     void deepen() {
-        if (++depth > MAX_DEPTH) throw error("the statement is nested more than " + MAX_DEPTH + " levels deep");
+        if (++depth > MAX_DEPTH)
+            throw error("the statement is nested more than " + MAX_DEPTH + " levels deep");
     }
 
-    CqlException unexpected() { return error("no viable alternative at input '" + shown() + "'"); }
+    CqlException unexpected() {
+        return error("no viable alternative at input '" + shown() + "'");
+    }
 
-    CqlException error(String problem) { return Lexer.error(text, peek().from(), problem); }
+    CqlException error(String problem) {
+        return Lexer.error(text, peek().from(), problem);
+    }
 
-    private String shown() { return peek().sort() == Sort.END ? "<EOF>" : text.substring(peek().from(), peek().until()); }
+    private String shown() {
+        return peek().sort() == Sort.END ? "<EOF>" : text.substring(peek().from(), peek().until());
+    }
 }

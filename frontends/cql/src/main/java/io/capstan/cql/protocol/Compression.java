@@ -4,10 +4,12 @@ import io.capstan.cql.binary.BodyReader;
 import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
+
 /// The compressions in which clients may send their requests. Answers are never compressed, which
 /// the protocol allows frame by frame.
 public enum Compression {
-    LZ4, SNAPPY;
+    LZ4,
+    SNAPPY;
 
     /// Neither format can make its input more than this many times longer.
     private static final int MAX_RATIO = 256;
@@ -18,7 +20,12 @@ public enum Compression {
         int length;
 
         Output(long size, Bytes compressed) {
-            require(size >= 0 && size <= Math.min(Frame.MAX_BODY_BYTES, (long) MAX_RATIO * compressed.length()));
+            require(
+                    size >= 0
+                            && size
+                                    <= Math.min(
+                                            Frame.MAX_BODY_BYTES,
+                                            (long) MAX_RATIO * compressed.length()));
             bytes = new byte[(int) size];
         }
 
@@ -29,8 +36,13 @@ public enum Compression {
         }
 
         void repeat(int distance, int count) {
-            require(distance > 0 && distance <= length && count >= 0 && count <= bytes.length - length);
-            for (int end = length + count; length < end; length++) bytes[length] = bytes[length - distance];
+            require(
+                    distance > 0
+                            && distance <= length
+                            && count >= 0
+                            && count <= bytes.length - length);
+            for (int end = length + count; length < end; length++)
+                bytes[length] = bytes[length - distance];
         }
     }
 
@@ -83,6 +95,9 @@ public enum Compression {
     }
 
     private static void require(boolean condition) {
-        if (!condition) throw CqlException.protocol("The compressed message is malformed, or longer than {} bytes", Frame.MAX_BODY_BYTES);
+        if (!condition)
+            throw CqlException.protocol(
+                    "The compressed message is malformed, or longer than {} bytes",
+                    Frame.MAX_BODY_BYTES);
     }
 }

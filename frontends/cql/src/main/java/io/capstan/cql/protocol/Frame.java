@@ -5,10 +5,12 @@ import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
+
 /// A request with its body, which is still compressed if its flags say so.
 public record Frame(int version, int flags, int stream, int opcode, Bytes body) {
     public static final int VERSION = 4;
     public static final int HEADER_BYTES = 9;
+
     /// A longer body is skipped, and its request refused.
     public static final int MAX_BODY_BYTES = 16 << 20;
 
@@ -35,7 +37,9 @@ public record Frame(int version, int flags, int stream, int opcode, Bytes body) 
     public BodyReader open(@Nullable Compression compression) {
         Bytes plain = body;
         if ((flags & COMPRESSED) != 0 && !body.isEmpty()) {
-            if (compression == null) throw CqlException.protocol("Received compressed message, but no compression was negotiated");
+            if (compression == null)
+                throw CqlException.protocol(
+                        "Received compressed message, but no compression was negotiated");
             plain = compression.decompress(body);
         }
         var in = new BodyReader(plain, ErrorKind.PROTOCOL, "message");

@@ -7,6 +7,7 @@ import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 import static io.capstan.cql.error.CqlException.invalid;
+
 /// Cuts a connection's input into frames. A frame that came in one piece is not copied.
 public final class FrameReader {
     /// A longer body needs credit from the memory that all connections share.
@@ -29,14 +30,19 @@ public final class FrameReader {
     private @Nullable BodyWriter body;
     private int bytesToSkip;
 
-    public FrameReader(ClientConnection connection) { this.connection = connection; }
+    public FrameReader(ClientConnection connection) {
+        this.connection = connection;
+    }
 
-    public boolean holdsCredit() { return head != null && credit > 0; }
+    public boolean holdsCredit() {
+        return head != null && credit > 0;
+    }
 
     /// Null until more input arrives. Throws [ConnectionEnded].
     public @Nullable Next next() {
         while (true) {
-            if (bytesToSkip > 0) bytesToSkip -= take(Math.min(bytesToSkip, input.length())).length();
+            if (bytesToSkip > 0)
+                bytesToSkip -= take(Math.min(bytesToSkip, input.length())).length();
             if (head == null && bytesToSkip == 0 && hasHeader()) {
                 Refused refused = readHeader();
                 if (refused != null) return refused;
@@ -50,20 +56,44 @@ public final class FrameReader {
     }
 
     /// The headers of versions 1 and 2 are shorter.
-    private boolean hasHeader() { return input.length() >= Frame.HEADER_BYTES || (!input.isEmpty() && (input.at(0) & 0x7F) < 3); }
+    private boolean hasHeader() {
+        return input.length() >= Frame.HEADER_BYTES
+                || (!input.isEmpty() && (input.at(0) & 0x7F) < 3);
+    }
 
     private @Nullable Refused readHeader() {
         int version = input.at(0) & 0xFF;
         int stream = input.length() < 4 ? 0 : (short) input.intAt(0);
         if (version != Frame.VERSION) {
-            return new Refused(stream, CqlException.protocol("Invalid or unsupported protocol version ({}); supported versions are (4/v4)", version), true);
+            return new Refused(
+                    stream,
+                    CqlException.protocol(
+                            "Invalid or unsupported protocol version ({}); supported versions are (4/v4)",
+                            version),
+                    true);
         }
         Bytes header = take(Frame.HEADER_BYTES);
         bodyBytes = header.intAt(5);
-        if (bodyBytes < 0 || stream < 0) return new Refused(Math.max(stream, 0), CqlException.protocol("Invalid header: stream {} with a body of {} bytes", stream, bodyBytes), true);
+        if (bodyBytes < 0 || stream < 0)
+            return new Refused(
+                    Math.max(stream, 0),
+                    CqlException.protocol(
+                            "Invalid header: stream {} with a body of {} bytes", stream, bodyBytes),
+                    true);
         credit = bodyBytes > FREE_BODY_BYTES ? bodyBytes : 0;
-        if (bodyBytes > Frame.MAX_BODY_BYTES) return skip(stream, invalid("Request is too big: length {} exceeds maximum allowed length {}.", bodyBytes, Frame.MAX_BODY_BYTES));
-        if (credit > 0 && !connection.reserve(credit)) return skip(stream, new CqlException(ErrorKind.OVERLOADED, "the node has no memory left for large requests; retry later"));
+        if (bodyBytes > Frame.MAX_BODY_BYTES)
+            return skip(
+                    stream,
+                    invalid(
+                            "Request is too big: length {} exceeds maximum allowed length {}.",
+                            bodyBytes,
+                            Frame.MAX_BODY_BYTES));
+        if (credit > 0 && !connection.reserve(credit))
+            return skip(
+                    stream,
+                    new CqlException(
+                            ErrorKind.OVERLOADED,
+                            "the node has no memory left for large requests; retry later"));
         head = new Frame(version, header.at(1), stream, header.at(4) & 0xFF, Bytes.EMPTY);
         return null;
     }
@@ -85,7 +115,9 @@ public final class FrameReader {
         }
         head = null;
         body = null;
-        return new Whole(new Frame(frame.version(), frame.flags(), frame.stream(), frame.opcode(), whole), credit);
+        return new Whole(
+                new Frame(frame.version(), frame.flags(), frame.stream(), frame.opcode(), whole),
+                credit);
     }
 
     private Bytes take(int count) {

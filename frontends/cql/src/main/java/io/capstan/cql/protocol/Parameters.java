@@ -11,8 +11,9 @@ import io.capstan.cql.term.Markers;
 import org.jspecify.annotations.Nullable;
 import io.capstan.cql.term.Values;
 import static io.capstan.cql.error.CqlException.check;
-/// Reads the values and options that follow a statement in `QUERY`, `EXECUTE` and `BATCH`.
-/// `names` is empty unless the client has named its values.
+
+/// Reads the values and options that follow a statement in `QUERY`, `EXECUTE` and `BATCH`. `names`
+/// is empty unless the client has named its values.
 public record Parameters(Execution.Options options, List<String> names) {
     private static final int VALUES = 0x01;
     private static final int SKIP_METADATA = 0x02;
@@ -28,18 +29,36 @@ public record Parameters(Execution.Options options, List<String> names) {
         Level level = level(in);
         int flags = in.int8();
         List<String> names = (flags & NAMES) == 0 ? List.of() : new ArrayList<>();
-        Values values = (flags & VALUES) == 0 ? Values.NONE : values(in, (flags & NAMES) == 0 ? null : names);
+        Values values =
+                (flags & VALUES) == 0
+                        ? Values.NONE
+                        : values(in, (flags & NAMES) == 0 ? null : names);
         int pageSize = (flags & PAGE_SIZE) == 0 ? 0 : in.int32();
         Bytes pagingState = (flags & PAGING_STATE) == 0 ? null : in.value();
         Level serial = (flags & SERIAL_LEVEL) == 0 ? Level.SERIAL : level(in);
         Long timestamp = (flags & TIMESTAMP) == 0 ? null : in.int64();
-        if (timestamp != null && timestamp == Long.MIN_VALUE) throw CqlException.protocol("Out of bound timestamp, must be in [{}, {}] (got {})", Long.MIN_VALUE + 1, Long.MAX_VALUE, timestamp);
-        return new Parameters(new Execution.Options(level, values, pageSize, pagingState, serial, timestamp, (flags & SKIP_METADATA) != 0), names);
+        if (timestamp != null && timestamp == Long.MIN_VALUE)
+            throw CqlException.protocol(
+                    "Out of bound timestamp, must be in [{}, {}] (got {})",
+                    Long.MIN_VALUE + 1,
+                    Long.MAX_VALUE,
+                    timestamp);
+        return new Parameters(
+                new Execution.Options(
+                        level,
+                        values,
+                        pageSize,
+                        pagingState,
+                        serial,
+                        timestamp,
+                        (flags & SKIP_METADATA) != 0),
+                names);
     }
 
     private static Level level(BodyReader in) {
         int code = in.int16();
-        if (code >= LEVELS.size()) throw CqlException.protocol("Unknown code {} for a consistency level", code);
+        if (code >= LEVELS.size())
+            throw CqlException.protocol("Unknown code {} for a consistency level", code);
         return LEVELS.get(code);
     }
 
@@ -60,7 +79,9 @@ public record Parameters(Execution.Options options, List<String> names) {
     /// The options, with one value for each of the statement's markers in their order.
     public Execution.Options bind(List<Markers.Variable> variables) {
         Values given = options.values();
-        check(given.values().size() == variables.size() || !names.isEmpty(), "Invalid amount of bind variables");
+        check(
+                given.values().size() == variables.size() || !names.isEmpty(),
+                "Invalid amount of bind variables");
         if (names.isEmpty()) return options;
         var values = new ArrayList<@Nullable Bytes>();
         var unset = new ArrayList<Integer>();
@@ -70,6 +91,13 @@ public record Parameters(Execution.Options options, List<String> names) {
             if (given.unset().contains(at)) unset.add(values.size());
             values.add(given.values().get(at));
         }
-        return new Execution.Options(options.level(), new Values(values, unset), options.pageSize(), options.pagingState(), options.serialLevel(), options.timestamp(), options.skipsHeading());
+        return new Execution.Options(
+                options.level(),
+                new Values(values, unset),
+                options.pageSize(),
+                options.pagingState(),
+                options.serialLevel(),
+                options.timestamp(),
+                options.skipsHeading());
     }
 }

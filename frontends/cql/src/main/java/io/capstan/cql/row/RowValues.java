@@ -12,7 +12,9 @@ import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.schema.Table;
-/// A row of the store, read by columns. Without a `row` it has only its partition's key and static columns.
+
+/// A row of the store, read by columns. Without a `row` it has only its partition's key and static
+/// columns.
 public final class RowValues implements Scope.Source {
     private final Table table;
     private final Bytes partitionKey;
@@ -21,7 +23,12 @@ public final class RowValues implements Scope.Source {
     private final long nowSeconds;
     private @Nullable List<Bytes> clustering;
 
-    public RowValues(Table table, Bytes partitionKey, LiveRow statics, @Nullable LiveRow row, long nowSeconds) {
+    public RowValues(
+            Table table,
+            Bytes partitionKey,
+            LiveRow statics,
+            @Nullable LiveRow row,
+            long nowSeconds) {
         this.table = table;
         this.partitionKey = partitionKey;
         this.statics = statics;
@@ -29,13 +36,19 @@ public final class RowValues implements Scope.Source {
         this.nowSeconds = nowSeconds;
     }
 
-    public RowQuery.Position position() { return new RowQuery.Position(partitionKey, row == null ? null : row.clustering()); }
+    public RowQuery.Position position() {
+        return new RowQuery.Position(partitionKey, row == null ? null : row.clustering());
+    }
 
     /// The live cells of a column that is not part of the key.
-    public List<Cell> cells(Column column) { return holder(column).elements(column.id()); }
+    public List<Cell> cells(Column column) {
+        return holder(column).elements(column.id());
+    }
 
-    @Override public @Nullable Bytes value(Column column) {
-        if (column.isPartitionKey()) return Keys.partitionValue(table, partitionKey, column.position());
+    @Override
+    public @Nullable Bytes value(Column column) {
+        if (column.isPartitionKey())
+            return Keys.partitionValue(table, partitionKey, column.position());
         if (column.type() == Scalar.COUNTER) {
             var total = holder(column).counter(column.id());
             return total.isPresent() ? Bytes.ofLong(total.getAsLong()) : null;
@@ -52,16 +65,31 @@ public final class RowValues implements Scope.Source {
         return clustering.get(column.position());
     }
 
-    @Override public List<Scope.CellTimes> times(Column column) {
-        return cells(column).stream().map(cell -> new Scope.CellTimes(cell.element(), cell.timestamp(), cell.expires() ? (int) (cell.expirySeconds() - nowSeconds) : null)).toList();
+    @Override
+    public List<Scope.CellTimes> times(Column column) {
+        return cells(column).stream()
+                .map(cell ->
+                        new Scope.CellTimes(
+                                cell.element(),
+                                cell.timestamp(),
+                                cell.expires() ? (int) (cell.expirySeconds() - nowSeconds) : null))
+                .toList();
     }
 
     /// Without the cells of dropped columns, which keep no row alive.
     public static LiveRow current(Table table, LiveRow stored) {
         if (table.dropped().isEmpty()) return stored;
-        List<Cell> kept = stored.cells().all().stream().filter(cell -> cell.column() == Cell.ROW || table.columns().stream().anyMatch(column -> column.id() == cell.column())).toList();
+        List<Cell> kept =
+                stored.cells().all().stream()
+                        .filter(cell ->
+                                cell.column() == Cell.ROW
+                                        || table.columns().stream()
+                                                .anyMatch(column -> column.id() == cell.column()))
+                        .toList();
         return new LiveRow(stored.clustering(), Cells.of(kept));
     }
 
-    private LiveRow holder(Column column) { return column.isStatic() ? statics : row == null ? LiveRow.NONE : row; }
+    private LiveRow holder(Column column) {
+        return column.isStatic() ? statics : row == null ? LiveRow.NONE : row;
+    }
 }

@@ -18,14 +18,17 @@ import io.capstan.cql.store.StoredIndex;
 import io.capstan.cql.store.StoredTable;
 import io.capstan.cql.schema.Table;
 import java.util.TreeMap;
+
 /// Describes tables and indexes to the store, and names them there.
 ///
-/// A name ends with random digits, which `TRUNCATE` changes. So a node that has not yet seen a table dropped
-/// and created again cannot write the old columns into the new table.
+/// A name ends with random digits, which `TRUNCATE` changes. So a node that has not yet seen a
+/// table dropped and created again cannot write the old columns into the new table.
 public final class Storage {
     public static final String PREFIX = "cql.";
+
     /// Leaves room for the id in the 63 characters of a name.
     private static final int MAX_READABLE_LENGTH = 53;
+
     /// A term is cut here. Rows are checked again, so a shared term only costs time.
     private static final int MAX_TERM_BYTES = 512;
 
@@ -34,11 +37,23 @@ public final class Storage {
     /// The table with empty storage under new names. Its indexes are complete from the start.
     public static Table renew(Table table, LongSupplier random) {
         Supplier<Bytes> id = () -> Numbers.ofInt((int) random.getAsLong());
-        List<Index> indexes = table.indexes().stream().map(index -> new Index(id.get(), index.name(), index.column(), index.part(), index.attachedAs(), true)).toList();
+        List<Index> indexes =
+                table.indexes().stream()
+                        .map(index ->
+                                new Index(
+                                        id.get(),
+                                        index.name(),
+                                        index.column(),
+                                        index.part(),
+                                        index.attachedAs(),
+                                        true))
+                        .toList();
         return table.withStorage(readable(table) + "." + id.get().hex()).withIndexes(indexes);
     }
 
-    public static String name(Table table, Index index) { return readable(table) + ".i" + index.id().hex(); }
+    public static String name(Table table, Index index) {
+        return readable(table) + ".i" + index.id().hex();
+    }
 
     private static String readable(Table table) {
         String name = PREFIX + table.keyspace() + "." + table.name();
@@ -57,37 +72,63 @@ public final class Storage {
     }
 
     public static Replication replication(Keyspace keyspace) {
-        if (keyspace.replication().containsKey("replication_factor")) return Replication.of(keyspace.replicas());
+        if (keyspace.replication().containsKey("replication_factor"))
+            return Replication.of(keyspace.replicas());
         var byRegion = new TreeMap<String, Integer>();
-        keyspace.replication().forEach((region, count) -> {
-            if (!region.equals("class")) byRegion.put(region, Integer.parseInt(count));
-        });
+        keyspace.replication()
+                .forEach((region, count) -> {
+                    if (!region.equals("class")) byRegion.put(region, Integer.parseInt(count));
+                });
         return Replication.of(byRegion);
     }
 
     public static StoredTable of(Table table) {
-        return new StoredTable(table.storage(), !table.clustering().isEmpty(), table.indexes().stream().map(index -> of(table, index)).toList());
+        return new StoredTable(
+                table.storage(),
+                !table.clustering().isEmpty(),
+                table.indexes().stream().map(index -> of(table, index)).toList());
     }
 
     public static StoredIndex of(Table table, Index index) {
         Column column = table.column(index.column());
         CqlType type = column.type();
-        return new StoredIndex(name(table, index), (partitionKey, clustering, cell) -> {
-            if (column.isPartitionKey()) return term(type, Keys.partitionValue(table, partitionKey, column.position()));
-            if (column.isClustering()) return clustering.isEmpty() ? null : term(type, Keys.clusteringValues(table, clustering).get(column.position()));
-            if (cell.column() != column.id()) return null;
-            return switch (index.part()) {
-                case WHOLE, FULL -> term(type, cell.value());
-                case KEYS -> cut(cell.element());
-                case VALUES -> term(type.parts().getLast(), ElementCells.value(type, cell));
-                case ENTRIES -> entryTerm(type, ElementCells.key(type, cell), ElementCells.value(type, cell));
-            };
-        });
+        return new StoredIndex(
+                name(table, index),
+                (partitionKey, clustering, cell) -> {
+                    if (column.isPartitionKey())
+                        return term(
+                                type, Keys.partitionValue(table, partitionKey, column.position()));
+                    if (column.isClustering())
+                        return clustering.isEmpty()
+                                ? null
+                                : term(
+                                        type,
+                                        Keys.clusteringValues(table, clustering)
+                                                .get(column.position()));
+                    if (cell.column() != column.id()) return null;
+                    return switch (index.part()) {
+                        case WHOLE, FULL -> term(type, cell.value());
+                        case KEYS -> cut(cell.element());
+                        case VALUES -> term(type.parts().getLast(), ElementCells.value(type, cell));
+                        case ENTRIES ->
+                                entryTerm(
+                                        type,
+                                        ElementCells.key(type, cell),
+                                        ElementCells.value(type, cell));
+                    };
+                });
     }
 
-    public static Bytes term(CqlType type, Bytes value) { return cut(OrderedBytes.of(type, value)); }
+    public static Bytes term(CqlType type, Bytes value) {
+        return cut(OrderedBytes.of(type, value));
+    }
 
-    public static Bytes entryTerm(CqlType map, Bytes key, Bytes value) { return cut(OrderedBytes.of(map.partAt(0), key).concat(OrderedBytes.of(map.partAt(1), value))); }
+    public static Bytes entryTerm(CqlType map, Bytes key, Bytes value) {
+        return cut(
+                OrderedBytes.of(map.partAt(0), key).concat(OrderedBytes.of(map.partAt(1), value)));
+    }
 
-    private static Bytes cut(Bytes term) { return term.slice(0, Math.min(term.length(), MAX_TERM_BYTES)); }
+    private static Bytes cut(Bytes term) {
+        return term.slice(0, Math.min(term.length(), MAX_TERM_BYTES));
+    }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import io.capstan.cql.store.Murmur3;
 import io.capstan.cql.type.OrderedBytes;
 import static io.capstan.cql.error.CqlException.check;
+
 /// The keys of rows. A partition key has Cassandra's form, so that drivers compute the same token.
 public final class Keys {
     private static final int MAX_PART_BYTES = 0xFFFF;
@@ -16,7 +17,12 @@ public final class Keys {
     private Keys() {}
 
     public static Bytes partition(List<Bytes> values) {
-        for (Bytes value : values) check(value.length() <= MAX_PART_BYTES, "Key length of {} is longer than maximum of {}", value.length(), MAX_PART_BYTES);
+        for (Bytes value : values)
+            check(
+                    value.length() <= MAX_PART_BYTES,
+                    "Key length of {} is longer than maximum of {}",
+                    value.length(),
+                    MAX_PART_BYTES);
         if (values.size() == 1) return values.getFirst();
         var out = new BodyWriter();
         for (Bytes value : values) out.shortBytes(value).int8(0);
@@ -30,19 +36,24 @@ public final class Keys {
         return in.shortBytes();
     }
 
-    public static long token(Bytes partitionKey) { return Murmur3.token(partitionKey); }
+    public static long token(Bytes partitionKey) {
+        return Murmur3.token(partitionKey);
+    }
 
     /// The encodings of the values of these clustering columns, one after the other.
     public static Bytes clustering(List<Column> columns, List<Bytes> values) {
         var out = new BodyWriter(32);
-        for (int i = 0; i < values.size(); i++) OrderedBytes.write(out, columns.get(i).type(), values.get(i), columns.get(i).descending());
+        for (int i = 0; i < values.size(); i++)
+            OrderedBytes.write(
+                    out, columns.get(i).type(), values.get(i), columns.get(i).descending());
         return out.toBytes();
     }
 
     public static List<Bytes> clusteringValues(Table table, Bytes key) {
         var in = new OrderedBytes(key);
         var values = new ArrayList<Bytes>();
-        for (Column column : table.clustering()) values.add(in.read(column.type(), column.descending()));
+        for (Column column : table.clustering())
+            values.add(in.read(column.type(), column.descending()));
         return values;
     }
 }

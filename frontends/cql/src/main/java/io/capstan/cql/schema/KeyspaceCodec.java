@@ -22,7 +22,8 @@ import static java.util.Objects.requireNonNull;
 import io.capstan.cql.syntax.Definition.Property;
 import io.capstan.cql.type.CqlType.*;
 
-/// The stored form of a keyspace. A user type is written once, after those that it uses; elsewhere only its name is.
+/// The stored form of a keyspace. A user type is written once, after those that it uses; elsewhere
+/// only its name is.
 public final class KeyspaceCodec {
     private static final int FORMAT_VERSION = 1;
     private static final int LIST = 0x20;
@@ -35,45 +36,75 @@ public final class KeyspaceCodec {
     private final BodyReader in;
     private final SortedMap<String, UserType> types = new TreeMap<>();
 
-    private KeyspaceCodec(Bytes stored) { in = new BodyReader(stored, ErrorKind.SERVER, "stored keyspace"); }
+    private KeyspaceCodec(Bytes stored) {
+        in = new BodyReader(stored, ErrorKind.SERVER, "stored keyspace");
+    }
 
     public static Bytes encode(Keyspace keyspace) {
-        var out = new BodyWriter().int8(FORMAT_VERSION).string(keyspace.name()).int8(keyspace.durableWrites() ? 1 : 0);
+        var out =
+                new BodyWriter()
+                        .int8(FORMAT_VERSION)
+                        .string(keyspace.name())
+                        .int8(keyspace.durableWrites() ? 1 : 0);
         writeEntries(out, keyspace.replication());
-        writeAll(out, typesInOrder(keyspace), type -> {
-            out.string(type.name()).strings(type.names());
-            type.fields().forEach(field -> writeType(out, field));
-        });
+        writeAll(
+                out,
+                typesInOrder(keyspace),
+                type -> {
+                    out.string(type.name()).strings(type.names());
+                    type.fields().forEach(field -> writeType(out, field));
+                });
         writeAll(out, keyspace.tables().values(), table -> writeTable(out, table));
         return out.toBytes();
     }
 
     /// Each type comes after those inside it.
     public static List<UserType> typesInOrder(Keyspace keyspace) {
-        return keyspace.types().values().stream().sorted(Comparator.comparingInt(KeyspaceCodec::userDepth)).toList();
+        return keyspace.types().values().stream()
+                .sorted(Comparator.comparingInt(KeyspaceCodec::userDepth))
+                .toList();
     }
 
     private static int userDepth(CqlType type) {
-        return type.parts().stream().mapToInt(KeyspaceCodec::userDepth).max().orElse(0) + (type instanceof UserType ? 1 : 0);
+        return type.parts().stream().mapToInt(KeyspaceCodec::userDepth).max().orElse(0)
+                + (type instanceof UserType ? 1 : 0);
     }
 
     private static void writeTable(BodyWriter out, Table table) {
         out.string(table.name()).raw(table.id()).string(table.storage()).int32(table.nextId());
         for (List<Column> columns : List.of(table.columns(), table.dropped())) {
-            writeAll(out, columns, column -> {
-                out.int32(column.id()).string(column.name());
-                writeType(out, column.type());
-                out.int8(column.role().ordinal()).int32(column.position()).int8(column.descending() ? 1 : 0);
-            });
+            writeAll(
+                    out,
+                    columns,
+                    column -> {
+                        out.int32(column.id()).string(column.name());
+                        writeType(out, column.type());
+                        out.int8(column.role().ordinal())
+                                .int32(column.position())
+                                .int8(column.descending() ? 1 : 0);
+                    });
         }
-        writeAll(out, table.indexes(), index -> out.raw(index.id()).string(index.name()).int32(index.column()).int8(index.part().ordinal()).string(index.attachedAs()).int8(index.built() ? 1 : 0));
-        writeAll(out, table.options().entrySet(), option -> {
-            out.string(option.getKey());
-            switch (option.getValue()) {
-                case Definition.Text(String value) -> out.int8(0).string(value);
-                case Definition.Entries(Map<String, String> values) -> writeEntries(out.int8(1), values);
-            }
-        });
+        writeAll(
+                out,
+                table.indexes(),
+                index ->
+                        out.raw(index.id())
+                                .string(index.name())
+                                .int32(index.column())
+                                .int8(index.part().ordinal())
+                                .string(index.attachedAs())
+                                .int8(index.built() ? 1 : 0));
+        writeAll(
+                out,
+                table.options().entrySet(),
+                option -> {
+                    out.string(option.getKey());
+                    switch (option.getValue()) {
+                        case Definition.Text(String value) -> out.int8(0).string(value);
+                        case Definition.Entries(Map<String, String> values) ->
+                                writeEntries(out.int8(1), values);
+                    }
+                });
     }
 
     private static void writeType(BodyWriter out, CqlType type) {
@@ -91,7 +122,10 @@ public final class KeyspaceCodec {
     }
 
     private static void writeEntries(BodyWriter out, Map<String, String> entries) {
-        writeAll(out, entries.entrySet(), entry -> out.string(entry.getKey()).string(entry.getValue()));
+        writeAll(
+                out,
+                entries.entrySet(),
+                entry -> out.string(entry.getKey()).string(entry.getValue()));
     }
 
     private static <T> void writeAll(BodyWriter out, Collection<T> elements, Consumer<T> write) {
@@ -99,18 +133,26 @@ public final class KeyspaceCodec {
         elements.forEach(write);
     }
 
-    public static Keyspace decode(Bytes stored) { return new KeyspaceCodec(stored).keyspace(); }
+    public static Keyspace decode(Bytes stored) {
+        return new KeyspaceCodec(stored).keyspace();
+    }
 
     private Keyspace keyspace() {
         int version = in.int8();
-        if (version != FORMAT_VERSION) throw new CqlException(ErrorKind.SERVER, "a keyspace is stored in format " + version + ", which this release cannot read");
+        if (version != FORMAT_VERSION)
+            throw new CqlException(
+                    ErrorKind.SERVER,
+                    "a keyspace is stored in format "
+                            + version
+                            + ", which this release cannot read");
         String name = in.string();
         boolean durable = in.int8() == 1;
         SortedMap<String, String> replication = readMap(in::string);
         for (int left = in.int32(); left > 0; left--) {
             String type = in.string();
             List<String> names = in.strings();
-            types.put(type, new UserType(name, type, names, repeat(names.size(), this::type), false));
+            types.put(
+                    type, new UserType(name, type, names, repeat(names.size(), this::type), false));
         }
         var tables = new TreeMap<String, Table>();
         for (Table table : repeat(in.int32(), () -> table(name))) tables.put(table.name(), table);
@@ -118,15 +160,44 @@ public final class KeyspaceCodec {
     }
 
     private Table table(String keyspace) {
-        return new Table(keyspace, in.string(), in.raw(16), in.string(), in.int32(),
-                new Table.Parts(repeat(in.int32(), this::column), repeat(in.int32(), this::column), repeat(in.int32(), this::index), readMap(this::property)));
+        return new Table(
+                keyspace,
+                in.string(),
+                in.raw(16),
+                in.string(),
+                in.int32(),
+                new Table.Parts(
+                        repeat(in.int32(), this::column),
+                        repeat(in.int32(), this::column),
+                        repeat(in.int32(), this::index),
+                        readMap(this::property)));
     }
 
-    private Column column() { return new Column(in.int32(), in.string(), type(), Column.Role.values()[in.int8()], in.int32(), in.int8() == 1); }
+    private Column column() {
+        return new Column(
+                in.int32(),
+                in.string(),
+                type(),
+                Column.Role.values()[in.int8()],
+                in.int32(),
+                in.int8() == 1);
+    }
 
-    private Index index() { return new Index(in.raw(4), in.string(), in.int32(), Index.Part.values()[in.int8()], in.string(), in.int8() == 1); }
+    private Index index() {
+        return new Index(
+                in.raw(4),
+                in.string(),
+                in.int32(),
+                Index.Part.values()[in.int8()],
+                in.string(),
+                in.int8() == 1);
+    }
 
-    private Property property() { return in.int8() == 0 ? new Definition.Text(in.string()) : new Definition.Entries(readMap(in::string)); }
+    private Property property() {
+        return in.int8() == 0
+                ? new Definition.Text(in.string())
+                : new Definition.Entries(readMap(in::string));
+    }
 
     private CqlType type() {
         boolean frozen = in.int8() == 1;
@@ -144,7 +215,11 @@ public final class KeyspaceCodec {
                 UserType user = requireNonNull(types.get(in.string()));
                 yield frozen ? user.freeze() : user;
             }
-            default -> Stream.of(Scalar.values()).filter(scalar -> scalar.id() == id).findFirst().orElseThrow();
+            default ->
+                    Stream.of(Scalar.values())
+                            .filter(scalar -> scalar.id() == id)
+                            .findFirst()
+                            .orElseThrow();
         };
     }
 

@@ -4,9 +4,12 @@ import org.jspecify.annotations.Nullable;
 import io.capstan.cql.syntax.QualifiedName;
 import java.util.SortedMap;
 import static io.capstan.cql.error.CqlException.invalid;
+
 /// All keyspaces. Each change raises `version` by one.
 public record Schema(long version, SortedMap<String, Keyspace> keyspaces) {
-    public @Nullable Keyspace keyspace(String name) { return keyspaces.get(name); }
+    public @Nullable Keyspace keyspace(String name) {
+        return keyspaces.get(name);
+    }
 
     public Keyspace require(String name) {
         Keyspace keyspace = keyspace(name);
@@ -19,6 +22,4 @@ public record Schema(long version, SortedMap<String, Keyspace> keyspaces) {
         if (table == null) throw invalid("table {} does not exist", name.name());
         return table;
     }
-
-    
 }

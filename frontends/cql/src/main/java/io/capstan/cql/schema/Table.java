@@ -10,15 +10,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import static io.capstan.cql.error.CqlException.invalid;
-/// A table of CQL. Its rows are in the Capstan table named `storage`, which is empty for a system table.
+
+/// A table of CQL. Its rows are in the Capstan table named `storage`, which is empty for a system
+/// table.
 public final class Table {
-    private static final Comparator<Column> SELECTED_ORDER = Comparator.comparing(Column::role).thenComparingInt(Column::position)
-            .thenComparing(column -> Bytes.utf8(column.name()));
+    private static final Comparator<Column> SELECTED_ORDER =
+            Comparator.comparing(Column::role)
+                    .thenComparingInt(Column::position)
+                    .thenComparing(column -> Bytes.utf8(column.name()));
 
     /// What `ALTER TABLE` and indexes change. `options` has only those that were given.
-    public record Parts(List<Column> columns, List<Column> dropped, List<Index> indexes, SortedMap<String, Definition.Property> options) {}
+    public record Parts(
+            List<Column> columns,
+            List<Column> dropped,
+            List<Index> indexes,
+            SortedMap<String, Definition.Property> options) {}
 
     private final String keyspace;
     private final String name;
@@ -49,57 +56,109 @@ public final class Table {
         defaultTtl = TableOption.DEFAULT_TIME_TO_LIVE.number(parts.options);
     }
 
-    public String keyspace() { return keyspace; }
+    public String keyspace() {
+        return keyspace;
+    }
 
-    public String name() { return name; }
+    public String name() {
+        return name;
+    }
 
-    public Bytes id() { return id; }
+    public Bytes id() {
+        return id;
+    }
 
-    public String storage() { return storage; }
+    public String storage() {
+        return storage;
+    }
 
-    public boolean isSystem() { return storage.isEmpty(); }
+    public boolean isSystem() {
+        return storage.isEmpty();
+    }
 
     /// Greater than the id of every column that the table ever had.
-    public int nextId() { return nextId; }
+    public int nextId() {
+        return nextId;
+    }
 
     /// In the order of `SELECT *`.
-    public List<Column> columns() { return parts.columns; }
+    public List<Column> columns() {
+        return parts.columns;
+    }
 
-    public List<Column> dropped() { return parts.dropped; }
+    public List<Column> dropped() {
+        return parts.dropped;
+    }
 
-    public List<Index> indexes() { return parts.indexes; }
+    public List<Index> indexes() {
+        return parts.indexes;
+    }
 
-    public SortedMap<String, Definition.Property> options() { return parts.options; }
+    public SortedMap<String, Definition.Property> options() {
+        return parts.options;
+    }
 
-    public List<Column> partitionKey() { return partitionKey; }
+    public List<Column> partitionKey() {
+        return partitionKey;
+    }
 
-    public List<Column> clustering() { return clustering; }
+    public List<Column> clustering() {
+        return clustering;
+    }
 
-    public boolean hasStatics() { return hasStatics; }
+    public boolean hasStatics() {
+        return hasStatics;
+    }
 
-    public boolean hasCounters() { return hasCounters; }
+    public boolean hasCounters() {
+        return hasCounters;
+    }
 
-    public int defaultTtl() { return defaultTtl; }
+    public int defaultTtl() {
+        return defaultTtl;
+    }
 
-    public @Nullable Column column(String columnName) { return byName.get(columnName); }
+    public @Nullable Column column(String columnName) {
+        return byName.get(columnName);
+    }
 
-    public Column column(int columnId) { return columns().stream().filter(column -> column.id() == columnId).findFirst().orElseThrow(); }
+    public Column column(int columnId) {
+        return columns().stream()
+                .filter(column -> column.id() == columnId)
+                .findFirst()
+                .orElseThrow();
+    }
 
     public Column require(String columnName) {
         Column column = column(columnName);
-        if (column == null) throw invalid("Undefined column name {} in table {}", Identifiers.quote(columnName), this);
+        if (column == null)
+            throw invalid(
+                    "Undefined column name {} in table {}", Identifiers.quote(columnName), this);
         return column;
     }
 
-    public Table withColumns(List<Column> columns, List<Column> dropped) { return with(new Parts(columns, dropped, indexes(), options())); }
+    public Table withColumns(List<Column> columns, List<Column> dropped) {
+        return with(new Parts(columns, dropped, indexes(), options()));
+    }
 
-    public Table withIndexes(List<Index> indexes) { return with(new Parts(columns(), dropped(), indexes, options())); }
+    public Table withIndexes(List<Index> indexes) {
+        return with(new Parts(columns(), dropped(), indexes, options()));
+    }
 
-    public Table withOptions(SortedMap<String, Definition.Property> options) { return with(new Parts(columns(), dropped(), indexes(), options)); }
+    public Table withOptions(SortedMap<String, Definition.Property> options) {
+        return with(new Parts(columns(), dropped(), indexes(), options));
+    }
 
-    public Table withStorage(String newStorage) { return new Table(keyspace, name, id, newStorage, nextId, parts); }
+    public Table withStorage(String newStorage) {
+        return new Table(keyspace, name, id, newStorage, nextId, parts);
+    }
 
-    private Table with(Parts changed) { return new Table(keyspace, name, id, storage, nextId, changed); }
+    private Table with(Parts changed) {
+        return new Table(keyspace, name, id, storage, nextId, changed);
+    }
 
-    @Override public String toString() { return Identifiers.quote(keyspace) + "." + Identifiers.quote(name); }
+    @Override
+    public String toString() {
+        return Identifiers.quote(keyspace) + "." + Identifiers.quote(name);
+    }
 }

@@ -17,7 +17,8 @@ public enum TableOption {
     CACHING("keys=ALL rows_per_partition=NONE"),
     CDC(Scalar.BOOLEAN, "false"),
     COMMENT(Scalar.TEXT, ""),
-    COMPACTION("class=org.apache.cassandra.db.compaction.SizeTieredCompactionStrategy max_threshold=32 min_threshold=4"),
+    COMPACTION(
+            "class=org.apache.cassandra.db.compaction.SizeTieredCompactionStrategy max_threshold=32 min_threshold=4"),
     COMPRESSION("chunk_length_in_kb=16 class=org.apache.cassandra.io.compress.LZ4Compressor"),
     MEMTABLE(Scalar.TEXT, "default"),
     CRC_CHECK_CHANCE(Scalar.DOUBLE, "1.0"),
@@ -39,25 +40,38 @@ public enum TableOption {
         this.fallback = fallback;
     }
 
-    TableOption(String entries) { this(null, entries); }
+    TableOption(String entries) {
+        this(null, entries);
+    }
 
     /// Null for an option that is a map of texts.
-    public @Nullable Scalar scalar() { return scalar; }
+    public @Nullable Scalar scalar() {
+        return scalar;
+    }
 
     public String text(Map<String, Property> options) {
         return options.get(toString()) instanceof Definition.Text(String value) ? value : fallback;
     }
 
-    public int number(Map<String, Property> options) { return Integer.parseInt(text(options)); }
+    public int number(Map<String, Property> options) {
+        return Integer.parseInt(text(options));
+    }
 
     public Map<String, String> entries(Map<String, Property> options) {
-        if (options.get(toString()) instanceof Definition.Entries(Map<String, String> values)) return values;
+        if (options.get(toString()) instanceof Definition.Entries(Map<String, String> values))
+            return values;
         var entries = new TreeMap<String, String>();
         for (String entry : fallback.split(" ", -1)) {
-            if (!entry.isEmpty()) entries.put(entry.substring(0, entry.indexOf('=')), entry.substring(entry.indexOf('=') + 1));
+            if (!entry.isEmpty())
+                entries.put(
+                        entry.substring(0, entry.indexOf('=')),
+                        entry.substring(entry.indexOf('=') + 1));
         }
         return entries;
     }
 
-    @Override public String toString() { return name().toLowerCase(Locale.ROOT); }
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 }

@@ -1,7 +1,6 @@
 package io.capstan.cql.session;
 
 import io.capstan.serving.session.ClientConnection;
-import java.util.function.Function;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.GatewaySession;
 import java.util.LinkedHashSet;
@@ -12,7 +11,7 @@ import io.capstan.cql.catalog.SchemaFollower;
 import io.capstan.cql.catalog.SchemaJobs;
 import io.capstan.cql.catalog.SchemaWriter;
 import io.capstan.cql.system.SystemKeyspaces;
-import io.capstan.serving.session.User;
+
 /// What the CQL sessions of one node share.
 public final class CqlNode {
     final GatewayNode node;
@@ -23,6 +22,7 @@ public final class CqlNode {
     final Events events;
     final PreparedStatements prepared = new PreparedStatements();
     private final SchemaJobs jobs;
+
     /// The sessions that were opened before the schema was read.
     private final LinkedHashSet<ClientConnection> early = new LinkedHashSet<>();
 
@@ -48,7 +48,9 @@ public final class CqlNode {
         follower.start();
     }
 
-    public void stop() { follower.stop(); }
+    public void stop() {
+        follower.stop();
+    }
 
     public GatewaySession open(ClientConnection connection, RemoteClient client) {
         if (!follower.isLoaded()) early.add(connection);

@@ -22,6 +22,7 @@ import io.capstan.cql.system.SystemRows;
 import java.util.TreeMap;
 import io.capstan.serving.session.User;
 import io.capstan.serving.access.Users;
+
 /// One client's connection: its handshake and login, and how many of its requests run at once.
 ///
 /// Invariants
@@ -31,15 +32,25 @@ final class CqlSession implements GatewaySession {
     /// The window of requests in flight grows by one with each answer, up to what would make about
     /// [#ANSWER_BYTES] of answers of the last one's size.
     private static final int FIRST_WINDOW = 32;
+
     private static final int MIN_WINDOW = 4;
     private static final int MAX_WINDOW = 1024;
     private static final int ANSWER_BYTES = 16 << 20;
+
     /// A client is disconnected if it takes longer to log in, or to send a large request.
     private static final long DEADLINE_MILLIS = 60_000;
+
     /// A client that lags behind by so many events is disconnected; it then reads the schema anew.
     private static final int MAX_UNSENT_EVENTS = 10_000;
 
-    private enum Phase { NEW, CHALLENGED, CHECKING_PASSWORD, READY, ENDING, CLOSED }
+    private enum Phase {
+        NEW,
+        CHALLENGED,
+        CHECKING_PASSWORD,
+        READY,
+        ENDING,
+        CLOSED
+    }
 
     final CqlNode shared;
     final RemoteClient client;
@@ -62,14 +73,17 @@ final class CqlSession implements GatewaySession {
         frames = new FrameReader(connection);
     }
 
-    User user() { return user; }
+    User user() {
+        return user;
+    }
 
     RowStore store() {
         if (store == null) store = shared.store.as(user);
         return store;
     }
 
-    @Override public void advance() {
+    @Override
+    public void advance() {
         if (phase == Phase.CLOSED) return;
         try {
             while (mayBegin()) {
@@ -81,7 +95,8 @@ final class CqlSession implements GatewaySession {
             phase = Phase.ENDING;
         }
         boolean needsDeadline = phase != Phase.READY || frames.holdsCredit();
-        if (needsDeadline != hasDeadline) connection.setDeadline(needsDeadline ? DEADLINE_MILLIS : ClientConnection.NO_DEADLINE);
+        if (needsDeadline != hasDeadline)
+            connection.setDeadline(needsDeadline ? DEADLINE_MILLIS : ClientConnection.NO_DEADLINE);
         hasDeadline = needsDeadline;
         if (connection.endReason() != null || connection.isOverdue()) phase = Phase.ENDING;
         if (phase != Phase.ENDING || inFlight > 0) return;
@@ -91,7 +106,12 @@ final class CqlSession implements GatewaySession {
     }
 
     private boolean mayBegin() {
-        return phase != Phase.ENDING && phase != Phase.CHECKING_PASSWORD && inFlight < window && connection.isWritable() && connection.endReason() == null && shared.follower.isLoaded();
+        return phase != Phase.ENDING
+                && phase != Phase.CHECKING_PASSWORD
+                && inFlight < window
+                && connection.isWritable()
+                && connection.endReason() == null
+                && shared.follower.isLoaded();
     }
 
     private void begin(FrameReader.Next next) {
@@ -103,7 +123,8 @@ final class CqlSession implements GatewaySession {
             case FrameReader.Whole(Frame frame, int credit) -> {
                 inFlight++;
                 if (credit > 0) hasDeadline = phase != Phase.READY;
-                if (credit > 0 && phase == Phase.READY) connection.setDeadline(ClientConnection.NO_DEADLINE);
+                if (credit > 0 && phase == Phase.READY)
+                    connection.setDeadline(ClientConnection.NO_DEADLINE);
                 var request = new Request(this, frame.stream(), credit);
                 try {
                     dispatch(frame.opcode(), frame.open(compression), request);
@@ -116,12 +137,25 @@ final class CqlSession implements GatewaySession {
 
     private void dispatch(int opcode, BodyReader in, Request request) {
         if (opcode == Frame.OPTIONS) {
-            request.send(Frame.SUPPORTED, out -> out.int16(3).string("CQL_VERSION").strings(List.of(SystemRows.CQL_VERSION)).string("COMPRESSION").strings(List.of("snappy", "lz4")).string("PROTOCOL_VERSIONS").strings(List.of("4/v4")));
+            request.send(
+                    Frame.SUPPORTED,
+                    out ->
+                            out.int16(3)
+                                    .string("CQL_VERSION")
+                                    .strings(List.of(SystemRows.CQL_VERSION))
+                                    .string("COMPRESSION")
+                                    .strings(List.of("snappy", "lz4"))
+                                    .string("PROTOCOL_VERSIONS")
+                                    .strings(List.of("4/v4")));
         } else if (phase == Phase.NEW) {
-            if (opcode != Frame.STARTUP) throw CqlException.protocol("Unexpected message {}, expecting STARTUP or OPTIONS", opcode);
+            if (opcode != Frame.STARTUP)
+                throw CqlException.protocol(
+                        "Unexpected message {}, expecting STARTUP or OPTIONS", opcode);
             startUp(in, request);
         } else if (phase == Phase.CHALLENGED) {
-            if (opcode != Frame.AUTH_RESPONSE) throw CqlException.protocol("Unexpected message {}, expecting SASL_RESPONSE", opcode);
+            if (opcode != Frame.AUTH_RESPONSE)
+                throw CqlException.protocol(
+                        "Unexpected message {}, expecting SASL_RESPONSE", opcode);
             logIn(in.value(), request);
         } else {
             switch (opcode) {
@@ -133,7 +167,9 @@ final class CqlSession implements GatewaySession {
                     shared.events.register(this, in.strings());
                     request.send(Frame.READY, _ -> {});
                 }
-                case Frame.STARTUP -> throw CqlException.protocol("Unexpected message STARTUP, the connection is already initialized");
+                case Frame.STARTUP ->
+                        throw CqlException.protocol(
+                                "Unexpected message STARTUP, the connection is already initialized");
                 default -> throw CqlException.protocol("Unknown opcode {}", opcode);
             }
         }
@@ -141,32 +177,56 @@ final class CqlSession implements GatewaySession {
 
     private void startUp(BodyReader in, Request request) {
         var options = new TreeMap<String, String>();
-        for (int left = in.int16(); left > 0; left--) options.put(in.string().toUpperCase(Locale.ROOT), in.string());
-        if (!options.containsKey("CQL_VERSION")) throw CqlException.protocol("Missing value CQL_VERSION in STARTUP message");
+        for (int left = in.int16(); left > 0; left--)
+            options.put(in.string().toUpperCase(Locale.ROOT), in.string());
+        if (!options.containsKey("CQL_VERSION"))
+            throw CqlException.protocol("Missing value CQL_VERSION in STARTUP message");
         String wanted = options.get("COMPRESSION");
         if (wanted != null) {
-            compression = Stream.of(Compression.values()).filter(each -> each.name().equalsIgnoreCase(wanted)).findFirst().orElseThrow(() -> CqlException.protocol("Unknown compression algorithm: {}", wanted));
+            compression =
+                    Stream.of(Compression.values())
+                            .filter(each -> each.name().equalsIgnoreCase(wanted))
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    CqlException.protocol(
+                                            "Unknown compression algorithm: {}", wanted));
         }
         Optional<User> certified = client.certifiedUser();
         phase = certified.isPresent() ? Phase.READY : Phase.CHALLENGED;
         user = certified.orElse(user);
         if (certified.isPresent()) request.send(Frame.READY, _ -> {});
-        else request.send(Frame.AUTHENTICATE, out -> out.string("org.apache.cassandra.auth.PasswordAuthenticator"));
+        else
+            request.send(
+                    Frame.AUTHENTICATE,
+                    out -> out.string("org.apache.cassandra.auth.PasswordAuthenticator"));
     }
 
     /// The token is that of SASL PLAIN (RFC 4616).
     private void logIn(@Nullable Bytes token, Request request) {
         String[] parts = token == null ? new String[0] : token.utf8().split("\0", -1);
-        if (parts.length != 3) throw new CqlException(ErrorKind.BAD_CREDENTIALS, "Credential format error: expected a user name and a password");
+        if (parts.length != 3)
+            throw new CqlException(
+                    ErrorKind.BAD_CREDENTIALS,
+                    "Credential format error: expected a user name and a password");
         phase = Phase.CHECKING_PASSWORD;
-        client.logIn(parts[1], parts[2], accepted -> {
-            user = accepted;
-            checked(Phase.READY);
-            request.send(Frame.AUTH_SUCCESS, out -> out.value(null));
-        }, reason -> {
-            checked(Phase.CHALLENGED);
-            request.fail(new CqlException(ErrorKind.BAD_CREDENTIALS, "Provided username " + parts[1] + " and/or password are incorrect: " + reason));
-        });
+        client.logIn(
+                parts[1],
+                parts[2],
+                accepted -> {
+                    user = accepted;
+                    checked(Phase.READY);
+                    request.send(Frame.AUTH_SUCCESS, out -> out.value(null));
+                },
+                reason -> {
+                    checked(Phase.CHALLENGED);
+                    request.fail(
+                            new CqlException(
+                                    ErrorKind.BAD_CREDENTIALS,
+                                    "Provided username "
+                                            + parts[1]
+                                            + " and/or password are incorrect: "
+                                            + reason));
+                });
     }
 
     private void checked(Phase next) {
@@ -177,7 +237,11 @@ final class CqlSession implements GatewaySession {
     void finish(Bytes answer, int credit) {
         boolean waits = inFlight >= window || phase == Phase.ENDING;
         inFlight--;
-        window = Math.clamp(Math.min(window + 1, ANSWER_BYTES / answer.length()), MIN_WINDOW, MAX_WINDOW);
+        window =
+                Math.clamp(
+                        Math.min(window + 1, ANSWER_BYTES / answer.length()),
+                        MIN_WINDOW,
+                        MAX_WINDOW);
         if (credit > 0) connection.release(credit);
         connection.write(answer);
         if (waits) connection.wake();

@@ -2,18 +2,22 @@ package io.capstan.cql.session;
 
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.cql.term.Scope;
+
 /// The times and random numbers of one node's statements.
 ///
-/// The wall clock has only milliseconds, so the monotonic clock supplies the microseconds. Otherwise
-/// two nodes could order a client's successive writes wrongly within one millisecond.
+/// The wall clock has only milliseconds, so the monotonic clock supplies the microseconds.
+/// Otherwise two nodes could order a client's successive writes wrongly within one millisecond.
 final class NodeClock implements Scope.Environment {
     private final GatewayLoop loop;
     private long offsetMicros;
     private long lastMicros;
 
-    NodeClock(GatewayLoop loop) { this.loop = loop; }
+    NodeClock(GatewayLoop loop) {
+        this.loop = loop;
+    }
 
-    @Override public long nextMicros() {
+    @Override
+    public long nextMicros() {
         long wall = loop.wallMillis() * 1000;
         long monotonic = loop.monotonicNanos() / 1000;
         offsetMicros = Math.clamp(monotonic + offsetMicros, wall, wall + 999) - monotonic;
@@ -21,7 +25,13 @@ final class NodeClock implements Scope.Environment {
         return lastMicros;
     }
 
-    @Override public long nowMillis() { return loop.wallMillis(); }
+    @Override
+    public long nowMillis() {
+        return loop.wallMillis();
+    }
 
-    @Override public long randomLong() { return loop.randomLong(); }
+    @Override
+    public long randomLong() {
+        return loop.randomLong();
+    }
 }

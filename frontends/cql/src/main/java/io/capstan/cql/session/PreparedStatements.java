@@ -12,11 +12,13 @@ import io.capstan.cql.schema.Schema;
 import java.util.UUID;
 import io.capstan.cql.type.Uuids;
 import static io.capstan.cql.error.CqlException.check;
+
 /// The prepared statements of a node. An id depends only on the text, and on the keyspace if the
 /// text needs one. So after `UNPREPARED` a driver gets the same id from any node.
 final class PreparedStatements {
     /// Beyond these, the statements that were not used for longest are forgotten.
     private static final int MAX_STATEMENTS = 10_000;
+
     private static final int MAX_CHARACTERS = 2 << 20;
 
     private record Entry(Compiled compiled, int characters) {}
@@ -25,13 +27,23 @@ final class PreparedStatements {
     private int characters;
 
     Bytes add(String text, @Nullable String keyspace, Compiled compiled) {
-        check(text.length() <= MAX_CHARACTERS / 2, "Prepared statement of size {} bytes is larger than allowed maximum of {} bytes", text.length(), MAX_CHARACTERS / 2);
-        boolean qualified = keyspace == null || CqlParser.parse(text, null).statement().equals(compiled.statement());
-        Bytes id = Uuids.of(UUID.nameUUIDFromBytes(Bytes.utf8(qualified ? text : keyspace + "\0" + text).toArray()));
+        check(
+                text.length() <= MAX_CHARACTERS / 2,
+                "Prepared statement of size {} bytes is larger than allowed maximum of {} bytes",
+                text.length(),
+                MAX_CHARACTERS / 2);
+        boolean qualified =
+                keyspace == null
+                        || CqlParser.parse(text, null).statement().equals(compiled.statement());
+        Bytes id =
+                Uuids.of(
+                        UUID.nameUUIDFromBytes(
+                                Bytes.utf8(qualified ? text : keyspace + "\0" + text).toArray()));
         forget(id);
         entries.put(id, new Entry(compiled, text.length()));
         characters += text.length();
-        while (entries.size() > MAX_STATEMENTS || characters > MAX_CHARACTERS) forget(entries.firstEntry().getKey());
+        while (entries.size() > MAX_STATEMENTS || characters > MAX_CHARACTERS)
+            forget(entries.firstEntry().getKey());
         return id;
     }
 
@@ -43,7 +55,10 @@ final class PreparedStatements {
         if (old.schema().equals(schema)) return old;
         try {
             Compiled fresh = Compiled.of(old.statement(), schema);
-            check(fresh.slots().equals(old.slots()) && Objects.equals(fresh.heading(), old.heading()), "changed");
+            check(
+                    fresh.slots().equals(old.slots())
+                            && Objects.equals(fresh.heading(), old.heading()),
+                    "changed");
             entries.put(id, new Entry(fresh, entry.characters));
             return fresh;
         } catch (CqlException _) {
@@ -58,6 +73,11 @@ final class PreparedStatements {
     }
 
     private static CqlException unprepared(Bytes id) {
-        return new CqlException(ErrorKind.UNPREPARED, "Prepared query with ID " + id.hex() + " not found (either the query was not prepared on this host, or the schema has changed, or it has been evicted from the cache)", new BodyWriter().shortBytes(id).toBytes());
+        return new CqlException(
+                ErrorKind.UNPREPARED,
+                "Prepared query with ID "
+                        + id.hex()
+                        + " not found (either the query was not prepared on this host, or the schema has changed, or it has been evicted from the cache)",
+                new BodyWriter().shortBytes(id).toBytes());
     }
 }

@@ -29,7 +29,6 @@ import io.capstan.cql.schema.Schema;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.statement.SelectPlan;
 import io.capstan.cql.syntax.Statement;
-import io.capstan.cql.row.Storage;
 import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.system.SystemKeyspaces;
 import io.capstan.cql.system.SystemRows;
@@ -43,7 +42,8 @@ import io.capstan.serving.GatewayNode.Ending;
 
 /// One request of a client, from its message to its answer. It checks the user's grants.
 final class Request implements Execution {
-    private static final Options NO_OPTIONS = new Options(Level.ONE, Values.NONE, 0, null, Level.SERIAL, null, false);
+    private static final Options NO_OPTIONS =
+            new Options(Level.ONE, Values.NONE, 0, null, Level.SERIAL, null, false);
     private static final long NOT_WRITING = -1;
 
     private final CqlSession session;
@@ -65,45 +65,75 @@ final class Request implements Execution {
         startNanos = shared.node.loop().monotonicNanos();
     }
 
-    void query(BodyReader in) { run(compile(in.longString()), Parameters.read(in), false); }
+    void query(BodyReader in) {
+        run(compile(in.longString()), Parameters.read(in), false);
+    }
 
-    void execute(BodyReader in) { run(shared.prepared.get(in.shortBytes(), shared.follower.schema()), Parameters.read(in), true); }
+    void execute(BodyReader in) {
+        run(
+                shared.prepared.get(in.shortBytes(), shared.follower.schema()),
+                Parameters.read(in),
+                true);
+    }
 
     void prepare(BodyReader in) {
         operation = "prepare";
         String text = in.longString();
         Compiled compiled = compile(text);
         Bytes id = shared.prepared.add(text, session.keyspace, compiled);
-        finish(Answers.prepared(stream, id, compiled.variables(), compiled.plan() == null ? List.of() : compiled.plan().routingMarkers(), compiled.heading()), Ending.DONE);
+        finish(
+                Answers.prepared(
+                        stream,
+                        id,
+                        compiled.variables(),
+                        compiled.plan() == null ? List.of() : compiled.plan().routingMarkers(),
+                        compiled.heading()),
+                Ending.DONE);
     }
 
     void batch(BodyReader in) {
         int kind = in.int8();
-        if (kind >= Statement.BatchKind.values().length) throw CqlException.protocol("Invalid BATCH message type {}", kind);
+        if (kind >= Statement.BatchKind.values().length)
+            throw CqlException.protocol("Invalid BATCH message type {}", kind);
         var statements = new ArrayList<ModificationPlan>();
         var values = new ArrayList<Values>();
         for (int left = in.int16(); left > 0; left--) {
             int form = in.int8();
-            if (form > 1) throw CqlException.protocol("Invalid query kind in BATCH messages. Must be 0 or 1 but got {}", form);
-            Compiled compiled = form == 0 ? compile(in.longString()) : shared.prepared.get(in.shortBytes(), shared.follower.schema());
+            if (form > 1)
+                throw CqlException.protocol(
+                        "Invalid query kind in BATCH messages. Must be 0 or 1 but got {}", form);
+            Compiled compiled =
+                    form == 0
+                            ? compile(in.longString())
+                            : shared.prepared.get(in.shortBytes(), shared.follower.schema());
             values.add(Parameters.values(in, null));
             int given = values.getLast().values().size();
-            check(given == compiled.variables().size(), "There were {} markers(?) in CQL but {} bound variables", compiled.variables().size(), given);
-            if (!(compiled.plan() instanceof ModificationPlan plan)) throw invalid("Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.");
+            check(
+                    given == compiled.variables().size(),
+                    "There were {} markers(?) in CQL but {} bound variables",
+                    compiled.variables().size(),
+                    given);
+            if (!(compiled.plan() instanceof ModificationPlan plan))
+                throw invalid(
+                        "Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.");
             statements.add(plan);
         }
         options = Parameters.read(in).options();
         run(new BatchPlan(Statement.BatchKind.values()[kind], statements, null, values));
     }
 
-    private Compiled compile(String text) { return Compiled.of(CqlParser.parse(text, session.keyspace).statement(), shared.follower.schema()); }
+    private Compiled compile(String text) {
+        return Compiled.of(
+                CqlParser.parse(text, session.keyspace).statement(), shared.follower.schema());
+    }
 
     private void run(Compiled compiled, Parameters parameters, boolean prepared) {
         options = parameters.bind(compiled.variables());
         skipsHeading = prepared && options.skipsHeading() && compiled.maySkipHeading();
         Schema schema = compiled.schema();
         switch (compiled.statement()) {
-            case Statement.Select _, Statement.Modification _, Statement.Batch _ -> run(requireNonNull(compiled.plan()));
+            case Statement.Select _, Statement.Modification _, Statement.Batch _ ->
+                    run(requireNonNull(compiled.plan()));
             case Statement.Describe describe -> answer(Describing.answer(describe, schema));
             case Statement.Truncate(QualifiedName table) -> truncate(schema.require(table));
             case Definition definition -> define(definition);
@@ -116,7 +146,10 @@ final class Request implements Execution {
     }
 
     private void run(Plan plan) {
-        operation = plan instanceof SelectPlan ? "select" : plan instanceof BatchPlan ? "batch" : "write";
+        operation =
+                plan instanceof SelectPlan
+                        ? "select"
+                        : plan instanceof BatchPlan ? "batch" : "write";
         if (shared.node.users().isSecure()) plan.grants().forEach(this::require);
         if (!(plan instanceof SelectPlan)) writeVersion = shared.follower.beginWrite();
         plan.run(this);
@@ -126,53 +159,123 @@ final class Request implements Execution {
         operation = "truncate";
         requireModifiable(table.keyspace());
         require(Plan.grant(Privilege.WRITE, table.keyspace(), table.name()));
-        shared.writer.truncate(new QualifiedName(table.keyspace(), table.name()), () -> answer(Response.NOTHING), this::fail);
+        shared.writer.truncate(
+                new QualifiedName(table.keyspace(), table.name()),
+                () -> answer(Response.NOTHING),
+                this::fail);
     }
 
     private void define(Definition definition) {
         operation = "schema";
         QualifiedName subject = Definitions.subject(definition);
-        check(!(definition instanceof Definition.CreateKeyspace && SystemKeyspaces.isReserved(subject.requireKeyspace())), "System keyspace '{}' is not user-modifiable", subject.keyspace());
+        check(
+                !(definition instanceof Definition.CreateKeyspace
+                        && SystemKeyspaces.isReserved(subject.requireKeyspace())),
+                "System keyspace '{}' is not user-modifiable",
+                subject.keyspace());
         requireModifiable(subject.requireKeyspace());
-        boolean creates = definition instanceof Definition.CreateKeyspace || definition instanceof Definition.CreateTable || definition instanceof Definition.CreateType;
-        require(Plan.grant(creates ? Privilege.CREATE : Privilege.ADMINISTER, subject.requireKeyspace(), subject.name()));
-        List<String> dataCenters = shared.node.view().nodes().stream().map(Peer::dataCenter).distinct().toList();
-        shared.writer.submit(schema -> new Definitions(schema, dataCenters, Uuids.random(shared.clock.randomLong(), shared.clock.randomLong())).apply(definition),
-                change -> answer(change == null ? Response.NOTHING : new Response.SchemaChanged(change)), this::fail);
+        boolean creates =
+                definition instanceof Definition.CreateKeyspace
+                        || definition instanceof Definition.CreateTable
+                        || definition instanceof Definition.CreateType;
+        require(
+                Plan.grant(
+                        creates ? Privilege.CREATE : Privilege.ADMINISTER,
+                        subject.requireKeyspace(),
+                        subject.name()));
+        List<String> dataCenters =
+                shared.node.view().nodes().stream().map(Peer::dataCenter).distinct().toList();
+        shared.writer.submit(
+                schema ->
+                        new Definitions(
+                                        schema,
+                                        dataCenters,
+                                        Uuids.random(
+                                                shared.clock.randomLong(),
+                                                shared.clock.randomLong()))
+                                .apply(definition),
+                change ->
+                        answer(
+                                change == null
+                                        ? Response.NOTHING
+                                        : new Response.SchemaChanged(change)),
+                this::fail);
     }
 
     private static void requireModifiable(String keyspace) {
-        if (SystemKeyspaces.isReserved(keyspace)) throw new CqlException(ErrorKind.UNAUTHORIZED, keyspace + " keyspace is not user-modifiable.");
+        if (SystemKeyspaces.isReserved(keyspace))
+            throw new CqlException(
+                    ErrorKind.UNAUTHORIZED, keyspace + " keyspace is not user-modifiable.");
     }
 
     private void require(Grant grant) {
-        shared.node.users().denial(session.user(), session.client, grant).ifPresent(reason -> {
-            throw new CqlException(ErrorKind.UNAUTHORIZED, reason);
-        });
+        shared.node
+                .users()
+                .denial(session.user(), session.client, grant)
+                .ifPresent(reason -> {
+                    throw new CqlException(ErrorKind.UNAUTHORIZED, reason);
+                });
     }
 
-    @Override public Options options() { return options; }
+    @Override
+    public Options options() {
+        return options;
+    }
 
-    @Override public Scope.Environment environment() { return shared.clock; }
+    @Override
+    public Scope.Environment environment() {
+        return shared.clock;
+    }
 
-    @Override public RowStore store() { return session.store(); }
+    @Override
+    public RowStore store() {
+        return session.store();
+    }
 
-    @Override public Reader systemRows(Table table) { return new SystemRows(table, shared.follower, shared.node.view(), session.client); }
+    @Override
+    public Reader systemRows(Table table) {
+        return new SystemRows(table, shared.follower, shared.node.view(), session.client);
+    }
 
-    @Override public void later(Runnable step) { shared.node.loop().execute(() -> then(step).accept(StoreOutcome.DONE)); }
+    @Override
+    public void later(Runnable step) {
+        shared.node.loop().execute(() -> then(step).accept(StoreOutcome.DONE));
+    }
 
-    @Override public void answer(Response response) { finish(Answers.result(stream, response, skipsHeading), Ending.DONE); }
+    @Override
+    public void answer(Response response) {
+        finish(Answers.result(stream, response, skipsHeading), Ending.DONE);
+    }
 
-    void send(int opcode, Consumer<BodyWriter> body) { finish(Answers.frame(stream, opcode, body), Ending.DONE); }
+    void send(int opcode, Consumer<BodyWriter> body) {
+        finish(Answers.frame(stream, opcode, body), Ending.DONE);
+    }
 
-    @Override public void fail(RuntimeException error) {
+    @Override
+    public void fail(RuntimeException error) {
         if (!(error instanceof CqlException)) shared.node.loop().reportDefect(error);
-        CqlException known = error instanceof CqlException it ? it : new CqlException(ErrorKind.SERVER, "Capstan has a defect, which the node has logged: " + error);
-        finish(Answers.error(stream, known), switch (known.kind()) {
-            case WRITE_TIMEOUT, SERVER, TRUNCATE -> Ending.UNKNOWN;
-            case UNAVAILABLE, OVERLOADED, READ_TIMEOUT -> Ending.REFUSED;
-            case PROTOCOL, BAD_CREDENTIALS, FUNCTION_FAILURE, SYNTAX, UNAUTHORIZED, INVALID, CONFIGURATION, ALREADY_EXISTS, UNPREPARED -> Ending.REJECTED;
-        });
+        CqlException known =
+                error instanceof CqlException it
+                        ? it
+                        : new CqlException(
+                                ErrorKind.SERVER,
+                                "Capstan has a defect, which the node has logged: " + error);
+        finish(
+                Answers.error(stream, known),
+                switch (known.kind()) {
+                    case WRITE_TIMEOUT, SERVER, TRUNCATE -> Ending.UNKNOWN;
+                    case UNAVAILABLE, OVERLOADED, READ_TIMEOUT -> Ending.REFUSED;
+                    case PROTOCOL,
+                            BAD_CREDENTIALS,
+                            FUNCTION_FAILURE,
+                            SYNTAX,
+                            UNAUTHORIZED,
+                            INVALID,
+                            CONFIGURATION,
+                            ALREADY_EXISTS,
+                            UNPREPARED ->
+                            Ending.REJECTED;
+                });
     }
 
     private void finish(Bytes frame, Ending ending) {

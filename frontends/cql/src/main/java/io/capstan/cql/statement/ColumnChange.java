@@ -24,19 +24,31 @@ import io.capstan.cql.syntax.Statement.Assignment;
 
 /// What a statement does to one column. Some changes of lists need the row as it is.
 record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action) {
-    static ColumnChange set(Column column, Term value) { return with(column, value, (row, bytes) -> row.set(column, bytes)); }
-
-    /// A change that does nothing if its value is not set.
-    private static ColumnChange with(Column column, Term value, BiConsumer<RowWriter, @Nullable Bytes> action) {
-        return new ColumnChange(column, false, row -> {
-            if (!value.isUnset(row.scope())) action.accept(row, value.evaluate(row.scope()));
-        });
+    static ColumnChange set(Column column, Term value) {
+        return with(column, value, (row, bytes) -> row.set(column, bytes));
     }
 
-    private ColumnChange needingRow() { return new ColumnChange(column, true, action); }
+    /// A change that does nothing if its value is not set.
+    private static ColumnChange with(
+            Column column, Term value, BiConsumer<RowWriter, @Nullable Bytes> action) {
+        return new ColumnChange(
+                column,
+                false,
+                row -> {
+                    if (!value.isUnset(row.scope()))
+                        action.accept(row, value.evaluate(row.scope()));
+                });
+    }
+
+    private ColumnChange needingRow() {
+        return new ColumnChange(column, true, action);
+    }
 
     static Column columnOf(Expression target, Table table) {
-        Expression whole = target instanceof Expression.Element element ? element.of() : target instanceof Expression.Field field ? field.of() : target;
+        Expression whole =
+                target instanceof Expression.Element element
+                        ? element.of()
+                        : target instanceof Expression.Field field ? field.of() : target;
         return table.require(whole.toString());
     }
 
@@ -49,58 +61,105 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
         if (assignment.target() instanceof Expression.Element element) {
             checkCollection(column, refusal);
             check(!(type instanceof CqlType.SetType), "{} for set column {}", refusal, column);
-            return element(column, key(column, element.key(), compiler), compiler.compile(value, "value(" + column + ")", type.parts().getLast()), true);
+            return element(
+                    column,
+                    key(column, element.key(), compiler),
+                    compiler.compile(value, "value(" + column + ")", type.parts().getLast()),
+                    true);
         }
         if (assignment.target() instanceof Expression.Field field) {
             int position = fieldPosition(column, field.name(), refusal);
-            return with(column, compiler.compile(value, field.toString(), type.partAt(position)), (row, bytes) -> row.put(column, ElementCells.fieldPath(position), bytes));
+            return with(
+                    column,
+                    compiler.compile(value, field.toString(), type.partAt(position)),
+                    (row, bytes) -> row.put(column, ElementCells.fieldPath(position), bytes));
         }
         return switch (assignment.change()) {
             case SET -> {
                 Term term = compiler.compile(value, column.name(), type);
-                check(type != Scalar.COUNTER, "Cannot set the value of counter column {} (counters can only be incremented/decremented, not set)", column);
+                check(
+                        type != Scalar.COUNTER,
+                        "Cannot set the value of counter column {} (counters can only be incremented/decremented, not set)",
+                        column);
                 yield set(column, term);
             }
             case PREPEND -> {
                 Term term = compiler.compile(value, column.name(), type);
-                check(type instanceof CqlType.ListType, "{} for non list column {}", refusal, column);
+                check(
+                        type instanceof CqlType.ListType,
+                        "{} for non list column {}",
+                        refusal,
+                        column);
                 check(type.isMultiCell(), "{} for frozen list column {}", refusal, column);
                 yield with(column, term, (row, bytes) -> row.extend(column, bytes, true));
             }
             case ADD, SUBTRACT -> {
                 boolean adds = assignment.change() == Statement.Change.ADD;
-                if (type == Scalar.COUNTER) yield increment(column, compiler.compile(value, column.name(), type), adds);
-                check(type.isCollection(), "{} for {} column {}", refusal, type instanceof CqlType.TupleType && adds ? "tuple" : "non counter", column);
+                if (type == Scalar.COUNTER)
+                    yield increment(column, compiler.compile(value, column.name(), type), adds);
+                check(
+                        type.isCollection(),
+                        "{} for {} column {}",
+                        refusal,
+                        type instanceof CqlType.TupleType && adds ? "tuple" : "non counter",
+                        column);
                 checkCollection(column, refusal);
-                yield adds ? with(column, compiler.compile(value, column.name(), type), (row, bytes) -> row.extend(column, bytes, false)) : subtract(column, value, compiler);
+                yield adds
+                        ? with(
+                                column,
+                                compiler.compile(value, column.name(), type),
+                                (row, bytes) -> row.extend(column, bytes, false))
+                        : subtract(column, value, compiler);
             }
         };
     }
 
     private static String text(Assignment assignment) {
         Expression target = assignment.target();
-        return target + " = " + switch (assignment.change()) {
-            case SET -> assignment.value();
-            case ADD -> target + " + " + assignment.value();
-            case SUBTRACT -> target + " - " + assignment.value();
-            case PREPEND -> assignment.value() + " + " + target;
-        };
+        return target
+                + " = "
+                + switch (assignment.change()) {
+                    case SET -> assignment.value();
+                    case ADD -> target + " + " + assignment.value();
+                    case SUBTRACT -> target + " - " + assignment.value();
+                    case PREPEND -> assignment.value() + " + " + target;
+                };
     }
 
     static ColumnChange delete(Expression target, TermCompiler compiler) {
         Column column = columnOf(target, compiler.table());
-        check(!column.isKey(), "Invalid identifier {} for deletion (should not be a PRIMARY KEY part)", column);
+        check(
+                !column.isKey(),
+                "Invalid identifier {} for deletion (should not be a PRIMARY KEY part)",
+                column);
         if (target instanceof Expression.Element element) {
             checkCollection(column, "Invalid deletion operation");
-            return element(column, key(column, element.key(), compiler), new Term.Constant(Scalar.BLOB, null), false);
+            return element(
+                    column,
+                    key(column, element.key(), compiler),
+                    new Term.Constant(Scalar.BLOB, null),
+                    false);
         }
         if (target instanceof Expression.Field field) {
-            check(column.type().isMultiCell() || !(column.type() instanceof CqlType.UserType), "Frozen UDT column {} does not support field deletions", column);
-            Bytes path = ElementCells.fieldPath(fieldPosition(column, field.name(), "Invalid deletion operation"));
+            check(
+                    column.type().isMultiCell() || !(column.type() instanceof CqlType.UserType),
+                    "Frozen UDT column {} does not support field deletions",
+                    column);
+            Bytes path =
+                    ElementCells.fieldPath(
+                            fieldPosition(column, field.name(), "Invalid deletion operation"));
             return new ColumnChange(column, false, row -> row.put(column, path, null));
         }
         boolean manyCells = column.type().isMultiCell() || column.type() == Scalar.COUNTER;
-        return new ColumnChange(column, false, row -> row.add(manyCells ? Cell.columnDeletion(column.id(), row.timestamp()) : Cell.tombstone(column.id(), Bytes.EMPTY, row.timestamp())));
+        return new ColumnChange(
+                column,
+                false,
+                row ->
+                        row.add(
+                                manyCells
+                                        ? Cell.columnDeletion(column.id(), row.timestamp())
+                                        : Cell.tombstone(
+                                                column.id(), Bytes.EMPTY, row.timestamp())));
     }
 
     private static void checkCollection(Column column, String refusal) {
@@ -109,40 +168,63 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
     }
 
     private static int fieldPosition(Column column, String field, String refusal) {
-        if (!(column.type() instanceof CqlType.UserType type)) throw invalid("{} for non-UDT column {}", refusal, column);
+        if (!(column.type() instanceof CqlType.UserType type))
+            throw invalid("{} for non-UDT column {}", refusal, column);
         check(type.isMultiCell(), "{} for frozen UDT column {}", refusal, column);
-        check(type.names().contains(field), "UDT column {} does not have a field named {}", column, field);
+        check(
+                type.names().contains(field),
+                "UDT column {} does not have a field named {}",
+                column,
+                field);
         return type.names().indexOf(field);
     }
 
     static Term key(Column column, Expression key, TermCompiler compiler) {
-        if (column.type() instanceof CqlType.ListType) return compiler.compile(key, "idx(" + column + ")", Scalar.INT);
-        return compiler.compile(key, (column.type() instanceof CqlType.MapType ? "key(" : "value(") + column + ")", column.type().partAt(0));
+        if (column.type() instanceof CqlType.ListType)
+            return compiler.compile(key, "idx(" + column + ")", Scalar.INT);
+        return compiler.compile(
+                key,
+                (column.type() instanceof CqlType.MapType ? "key(" : "value(") + column + ")",
+                column.type().partAt(0));
     }
 
     private static ColumnChange element(Column column, Term key, Term value, boolean sets) {
-        if (column.type() instanceof CqlType.ListType) return with(column, value, (row, bytes) -> listElement(row, column, key, bytes, sets)).needingRow();
+        if (column.type() instanceof CqlType.ListType)
+            return with(column, value, (row, bytes) -> listElement(row, column, key, bytes, sets))
+                    .needingRow();
         String what = column.type() instanceof CqlType.MapType ? "map key" : "set element";
-        return with(column, value, (row, bytes) -> {
-            check(!key.isUnset(row.scope()), "Invalid unset {}", what);
-            Bytes wanted = key.evaluate(row.scope());
-            if (wanted == null) throw invalid("Invalid null {}", what);
-            if (bytes == null) row.put(column, OrderedBytes.of(key.type(), wanted), null);
-            else row.add(ElementCells.entry(column, wanted, bytes, row.timestamp()));
-        });
+        return with(
+                column,
+                value,
+                (row, bytes) -> {
+                    check(!key.isUnset(row.scope()), "Invalid unset {}", what);
+                    Bytes wanted = key.evaluate(row.scope());
+                    if (wanted == null) throw invalid("Invalid null {}", what);
+                    if (bytes == null) row.put(column, OrderedBytes.of(key.type(), wanted), null);
+                    else row.add(ElementCells.entry(column, wanted, bytes, row.timestamp()));
+                });
     }
 
-    private static void listElement(RowWriter row, Column column, Term index, @Nullable Bytes value, boolean sets) {
+    private static void listElement(
+            RowWriter row, Column column, Term index, @Nullable Bytes value, boolean sets) {
         if (index.isUnset(row.scope())) {
             check(!sets, "Invalid unset value for list index");
             return;
         }
         Bytes position = index.evaluate(row.scope());
-        if (position == null || position.isEmpty()) throw invalid("Invalid null value for list index");
+        if (position == null || position.isEmpty())
+            throw invalid("Invalid null value for list index");
         List<Cell> cells = row.presentCells(column);
-        check(!cells.isEmpty(), "Attempted to {} a list which is null", sets ? "set an element on" : "delete an element from");
+        check(
+                !cells.isEmpty(),
+                "Attempted to {} a list which is null",
+                sets ? "set an element on" : "delete an element from");
         int at = position.intAt(0);
-        check(at >= 0 && at < cells.size(), "List index {} out of bound, list has size {}", at, cells.size());
+        check(
+                at >= 0 && at < cells.size(),
+                "List index {} out of bound, list has size {}",
+                at,
+                cells.size());
         row.put(column, cells.get(at).element(), value);
     }
 
@@ -150,20 +232,39 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
         CqlType element = column.type().partAt(0);
         var keys = new CqlType.SetType(element, false);
         if (!(column.type() instanceof CqlType.ListType)) {
-            return with(column, compiler.compile(value, column.name(), keys), (row, bytes) -> Elements.of(keys, bytes).forEach(key -> row.put(column, OrderedBytes.of(element, key), null)));
+            return with(
+                    column,
+                    compiler.compile(value, column.name(), keys),
+                    (row, bytes) ->
+                            Elements.of(keys, bytes)
+                                    .forEach(key ->
+                                            row.put(column, OrderedBytes.of(element, key), null)));
         }
-        return with(column, compiler.compile(value, column.name(), column.type()), (row, bytes) -> {
-            var unwanted = new TreeSet<>(Elements.of(column.type(), bytes));
-            for (Cell cell : row.presentCells(column)) if (unwanted.contains(cell.value())) row.put(column, cell.element(), null);
-        }).needingRow();
+        return with(
+                        column,
+                        compiler.compile(value, column.name(), column.type()),
+                        (row, bytes) -> {
+                            var unwanted = new TreeSet<>(Elements.of(column.type(), bytes));
+                            for (Cell cell : row.presentCells(column))
+                                if (unwanted.contains(cell.value()))
+                                    row.put(column, cell.element(), null);
+                        })
+                .needingRow();
     }
 
     private static ColumnChange increment(Column column, Term amount, boolean adds) {
-        return with(column, amount, (row, bytes) -> {
-            if (bytes == null || bytes.isEmpty()) throw invalid("Invalid null value for counter increment");
-            long delta = bytes.longAt(0);
-            check(adds || delta != Long.MIN_VALUE, "The negation of {} overflows supported counter precision (signed 8 bytes integer)", delta);
-            row.add(Cell.increment(column.id(), adds ? delta : -delta, row.timestamp()));
-        });
+        return with(
+                column,
+                amount,
+                (row, bytes) -> {
+                    if (bytes == null || bytes.isEmpty())
+                        throw invalid("Invalid null value for counter increment");
+                    long delta = bytes.longAt(0);
+                    check(
+                            adds || delta != Long.MIN_VALUE,
+                            "The negation of {} overflows supported counter precision (signed 8 bytes integer)",
+                            delta);
+                    row.add(Cell.increment(column.id(), adds ? delta : -delta, row.timestamp()));
+                });
     }
 }

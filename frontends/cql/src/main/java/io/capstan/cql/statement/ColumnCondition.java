@@ -18,49 +18,113 @@ import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+
 /// One comparison after `IF`. `subject` reads the column, or its element or field; with `isList`,
 /// the one operand is the list of the choices of `IN`.
-record ColumnCondition(Column column, Term subject, Operator operator, List<Term> operands, boolean isList) {
+record ColumnCondition(
+        Column column, Term subject, Operator operator, List<Term> operands, boolean isList) {
     static ColumnCondition compile(Relation relation, TermCompiler compiler) {
         Column column = ColumnChange.columnOf(relation.left(), compiler.table());
         check(!column.isKey(), "PRIMARY KEY column '{}' cannot have IF conditions", column);
         check(column.type() != Scalar.COUNTER, "Conditions on counters are not supported");
-        Term subject = relation.left() instanceof Expression.Element element ? element(column, element.key(), compiler) : relation.left() instanceof Expression.Field field ? field(column, field, compiler) : compiler.column(column);
-        String name = relation.left() instanceof Expression.Element ? "value(" + column + ")" : relation.left().toString();
+        Term subject =
+                relation.left() instanceof Expression.Element element
+                        ? element(column, element.key(), compiler)
+                        : relation.left() instanceof Expression.Field field
+                                ? field(column, field, compiler)
+                                : compiler.column(column);
+        String name =
+                relation.left() instanceof Expression.Element
+                        ? "value(" + column + ")"
+                        : relation.left().toString();
         CqlType type = subject.type();
         Operator operator = relation.operator();
-        if (operator.isSlice() && type.hasDuration()) throw invalid("Slice conditions ( {} ) are not supported on {}", operator, type == Scalar.DURATION ? "durations" : type.durationKind());
+        if (operator.isSlice() && type.hasDuration())
+            throw invalid(
+                    "Slice conditions ( {} ) are not supported on {}",
+                    operator,
+                    type == Scalar.DURATION ? "durations" : type.durationKind());
         if (operator.isContains()) {
             boolean key = operator == Operator.CONTAINS_KEY;
-            check(key ? type instanceof CqlType.MapType : type.isCollection(), "Cannot use {} on non-{} column {}", operator, key ? "map" : "collection", column);
-            return new ColumnCondition(column, subject, operator, List.of(compiler.compile(relation.right(), (key ? "key(" : "value(") + column + ")", key ? type.partAt(0) : type.parts().getLast())), false);
+            check(
+                    key ? type instanceof CqlType.MapType : type.isCollection(),
+                    "Cannot use {} on non-{} column {}",
+                    operator,
+                    key ? "map" : "collection",
+                    column);
+            return new ColumnCondition(
+                    column,
+                    subject,
+                    operator,
+                    List.of(
+                            compiler.compile(
+                                    relation.right(),
+                                    (key ? "key(" : "value(") + column + ")",
+                                    key ? type.partAt(0) : type.parts().getLast())),
+                    false);
         }
-        if (operator != Operator.IN) return new ColumnCondition(column, subject, operator, List.of(compiler.compile(relation.right(), name, type)), false);
+        if (operator != Operator.IN)
+            return new ColumnCondition(
+                    column,
+                    subject,
+                    operator,
+                    List.of(compiler.compile(relation.right(), name, type)),
+                    false);
         if (relation.right() instanceof Expression.TupleLiteral(List<Expression> choices)) {
-            return new ColumnCondition(column, subject, operator, choices.stream().map(choice -> compiler.compile(choice, name, type)).toList(), false);
+            return new ColumnCondition(
+                    column,
+                    subject,
+                    operator,
+                    choices.stream().map(choice -> compiler.compile(choice, name, type)).toList(),
+                    false);
         }
-        return new ColumnCondition(column, subject, operator, List.of(compiler.compile(relation.right(), "in(" + name + ")", new CqlType.ListType(type, true))), true);
+        return new ColumnCondition(
+                column,
+                subject,
+                operator,
+                List.of(
+                        compiler.compile(
+                                relation.right(),
+                                "in(" + name + ")",
+                                new CqlType.ListType(type, true))),
+                true);
     }
 
     private static Term field(Column column, Expression.Field field, TermCompiler compiler) {
-        check(column.type() instanceof CqlType.UserType type && type.names().contains(field.name()), "Unknown field {} for column {}", field.name(), column);
+        check(
+                column.type() instanceof CqlType.UserType type
+                        && type.names().contains(field.name()),
+                "Unknown field {} for column {}",
+                field.name(),
+                column);
         return compiler.select(field);
     }
 
     private static Term element(Column column, Expression key, TermCompiler compiler) {
         CqlType type = column.type();
-        check(type.isCollection(), "Invalid element access syntax for non-collection column {}", column);
-        check(!(type instanceof CqlType.SetType), "Invalid element access syntax for set column {}", column);
+        check(
+                type.isCollection(),
+                "Invalid element access syntax for non-collection column {}",
+                column);
+        check(
+                !(type instanceof CqlType.SetType),
+                "Invalid element access syntax for set column {}",
+                column);
         Term whole = compiler.column(column);
         Term which = ColumnChange.key(column, key, compiler);
-        return new Term.Computed(type.parts().getLast(), scope -> {
-            Bytes wanted = which.evaluate(scope);
-            if (wanted == null || (wanted.isEmpty() && type instanceof CqlType.ListType)) throw invalid("Invalid null value for {} element access", Elements.kind(type));
-            if (type instanceof CqlType.MapType) return Elements.lookUp(type, whole.evaluate(scope), wanted);
-            check(wanted.intAt(0) >= 0, "Invalid negative list index {}", wanted.intAt(0));
-            List<Bytes> elements = Elements.of(type, whole.evaluate(scope));
-            return wanted.intAt(0) < elements.size() ? elements.get(wanted.intAt(0)) : null;
-        });
+        return new Term.Computed(
+                type.parts().getLast(),
+                scope -> {
+                    Bytes wanted = which.evaluate(scope);
+                    if (wanted == null || (wanted.isEmpty() && type instanceof CqlType.ListType))
+                        throw invalid(
+                                "Invalid null value for {} element access", Elements.kind(type));
+                    if (type instanceof CqlType.MapType)
+                        return Elements.lookUp(type, whole.evaluate(scope), wanted);
+                    check(wanted.intAt(0) >= 0, "Invalid negative list index {}", wanted.intAt(0));
+                    List<Bytes> elements = Elements.of(type, whole.evaluate(scope));
+                    return wanted.intAt(0) < elements.size() ? elements.get(wanted.intAt(0)) : null;
+                });
     }
 
     /// For the scope's row.
@@ -84,14 +148,18 @@ record ColumnCondition(Column column, Term subject, Operator operator, List<Term
     private boolean matches(@Nullable Bytes actual, @Nullable Bytes wanted) {
         CqlType type = subject.type();
         if (wanted == null) {
-            check(!operator.isSlice() && !operator.isContains(), "Invalid comparison with null for operator \"{}\"", operator);
+            check(
+                    !operator.isSlice() && !operator.isContains(),
+                    "Invalid comparison with null for operator \"{}\"",
+                    operator);
             return operator.accepts(actual == null ? 0 : 1);
         }
         if (operator == Operator.CONTAINS) return Elements.contains(type, actual, wanted);
         if (operator == Operator.CONTAINS_KEY) return Elements.lookUp(type, actual, wanted) != null;
         if (actual != null) return operator.accepts(OrderedBytes.compare(type, actual, wanted));
         // A collection without cells is also the empty one.
-        if (type.isMultiCell() && type.isCollection()) return operator.accepts(OrderedBytes.compare(type, Numbers.ofInt(0), wanted));
+        if (type.isMultiCell() && type.isCollection())
+            return operator.accepts(OrderedBytes.compare(type, Numbers.ofInt(0), wanted));
         return operator == Operator.NEQ;
     }
 }

@@ -21,9 +21,9 @@ import io.capstan.cql.syntax.Statement;
 import io.capstan.cql.store.StoredTable;
 import io.capstan.cql.schema.Table;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+
 /// Runs a statement or batch with `IF`: checks its conditions and writes its cells in one step of
 /// the partition. If a condition does not hold, the result shows what was there.
 final class ConditionalRun implements RowStore.Decision {
@@ -49,58 +49,107 @@ final class ConditionalRun implements RowStore.Decision {
 
     void start() {
         Level commit = execution.options().level();
-        check(execution.options().serialLevel().isSerial(), "Invalid consistency for conditional update. Must be one of SERIAL or LOCAL_SERIAL");
-        check(!commit.isSerial(), "{} is not supported as conditional update commit consistency. Use ANY if you mean \"make sure it is accepted but I don't care how many replicas commit it for non-SERIAL reads\"", commit);
+        check(
+                execution.options().serialLevel().isSerial(),
+                "Invalid consistency for conditional update. Must be one of SERIAL or LOCAL_SERIAL");
+        check(
+                !commit.isSerial(),
+                "{} is not supported as conditional update commit consistency. Use ANY if you mean \"make sure it is accepted but I don't care how many replicas commit it for non-SERIAL reads\"",
+                commit);
         var needed = new TreeMap<Bytes, Slice>();
         for (Write write : writes) {
-            check(!batch || (write.partitionKeys.size() == 1 && !write.plan.where.hasInOnPartition()), "Batch with conditions cannot span multiple partitions (you cannot use IN in the partition key)");
+            check(
+                    !batch
+                            || (write.partitionKeys.size() == 1
+                                    && !write.plan.where.hasInOnPartition()),
+                    "Batch with conditions cannot span multiple partitions (you cannot use IN in the partition key)");
             if (!batch) write.plan.checkNamesOneRow();
-            check(key.isEmpty() || key.equals(write.partitionKeys.getFirst()), "Batch with conditions cannot span multiple partitions");
+            check(
+                    key.isEmpty() || key.equals(write.partitionKeys.getFirst()),
+                    "Batch with conditions cannot span multiple partitions");
             key = write.partitionKeys.getFirst();
             write.plan.checkNamesOneRow();
-            if (!write.plan.where.namesRows() || !(write.plan.guard.isPresent() || write.plan.needsRow)) continue;
+            if (!write.plan.where.namesRows()
+                    || !(write.plan.guard.isPresent() || write.plan.needsRow)) continue;
             for (Slice slice : write.slices) needed.put(slice.from(), slice);
         }
         checkGuardsAgree();
         // Conditions on static columns alone show the first row too.
         List<Slice> slices = needed.isEmpty() ? List.of(Slice.ALL) : List.copyOf(needed.values());
-        execution.store().compareAndSet(new RowQuery.Partition(stored, key, slices, false, null), slices.size(), this, commit, execution.then(this::answer));
+        execution
+                .store()
+                .compareAndSet(
+                        new RowQuery.Partition(stored, key, slices, false, null),
+                        slices.size(),
+                        this,
+                        commit,
+                        execution.then(this::answer));
     }
 
     private static boolean isAboutRow(Write write) {
         ModificationPlan plan = write.plan;
-        return plan.guard.isPresent() && !plan.onlyStatics && (plan.conditions.isEmpty() || plan.conditions.stream().anyMatch(each -> each.column().isRegular()));
+        return plan.guard.isPresent()
+                && !plan.onlyStatics
+                && (plan.conditions.isEmpty()
+                        || plan.conditions.stream().anyMatch(each -> each.column().isRegular()));
     }
 
-    private static Bytes rowOf(Write write) { return write.plan.where.namesRows() && !write.slices.isEmpty() ? write.slices.getFirst().from() : Bytes.EMPTY; }
+    private static Bytes rowOf(Write write) {
+        return write.plan.where.namesRows() && !write.slices.isEmpty()
+                ? write.slices.getFirst().from()
+                : Bytes.EMPTY;
+    }
 
     private void checkGuardsAgree() {
         var byRow = new TreeMap<Bytes, Statement.Guard>();
         for (Write write : writes) {
             Statement.Guard guard = write.plan.guard;
-            Statement.Guard other = guard.isPresent() ? byRow.put(isAboutRow(write) ? rowOf(write) : Bytes.EMPTY, guard) : null;
-            if (other == null || (other.ifExists() == guard.ifExists() && other.ifNotExists() == guard.ifNotExists())) continue;
-            check(!other.conditions().isEmpty() || !guard.conditions().isEmpty(), "Cannot mix IF EXISTS and IF NOT EXISTS conditions for the same row");
-            throw invalid("Cannot mix IF conditions and IF {}EXISTS for the same row", other.ifNotExists() || guard.ifNotExists() ? "NOT " : "");
+            Statement.Guard other =
+                    guard.isPresent()
+                            ? byRow.put(isAboutRow(write) ? rowOf(write) : Bytes.EMPTY, guard)
+                            : null;
+            if (other == null
+                    || (other.ifExists() == guard.ifExists()
+                            && other.ifNotExists() == guard.ifNotExists())) continue;
+            check(
+                    !other.conditions().isEmpty() || !guard.conditions().isEmpty(),
+                    "Cannot mix IF EXISTS and IF NOT EXISTS conditions for the same row");
+            throw invalid(
+                    "Cannot mix IF conditions and IF {}EXISTS for the same row",
+                    other.ifNotExists() || guard.ifNotExists() ? "NOT " : "");
         }
     }
 
-    @Override public @Nullable PartitionUpdate decide(LiveRow storedStatics, List<LiveRow> storedRows, long timestamp) {
+    @Override
+    public @Nullable PartitionUpdate decide(
+            LiveRow storedStatics, List<LiveRow> storedRows, long timestamp) {
         failure = null;
         LiveRow statics = RowValues.current(table, storedStatics);
         var rows = new TreeMap<Bytes, RowValues>();
         for (LiveRow each : storedRows) {
             LiveRow row = RowValues.current(table, each);
-            if (!row.isEmpty()) rows.put(row.clustering(), new RowValues(table, key, statics, row, 0));
+            if (!row.isEmpty())
+                rows.put(row.clustering(), new RowValues(table, key, statics, row, 0));
         }
         var noRow = new RowValues(table, key, statics, null, 0);
         shown = rows.isEmpty() && !statics.isEmpty() ? List.of(noRow) : List.copyOf(rows.values());
         try {
             applied = true;
-            for (Write write : writes) applied &= holds(write, rows.getOrDefault(rowOf(write), noRow), write.plan.onlyStatics ? !statics.isEmpty() : rows.containsKey(rowOf(write)));
+            for (Write write : writes)
+                applied &=
+                        holds(
+                                write,
+                                rows.getOrDefault(rowOf(write), noRow),
+                                write.plan.onlyStatics
+                                        ? !statics.isEmpty()
+                                        : rows.containsKey(rowOf(write)));
             if (!applied) return null;
             var update = new PartitionUpdate(stored, key);
-            for (Write write : writes) write.addTo(update, ModificationPlan.timestamp(write.plan.timestamp, write.scope, timestamp), clustering -> rows.getOrDefault(clustering, noRow));
+            for (Write write : writes)
+                write.addTo(
+                        update,
+                        ModificationPlan.timestamp(write.plan.timestamp, write.scope, timestamp),
+                        clustering -> rows.getOrDefault(clustering, noRow));
             return update.isEmpty() ? null : update;
         } catch (RuntimeException e) {
             failure = e;
@@ -109,7 +158,8 @@ final class ConditionalRun implements RowStore.Decision {
     }
 
     private static boolean holds(Write write, RowValues row, boolean exists) {
-        if (write.plan.guard.ifExists() || write.plan.guard.ifNotExists()) return exists == write.plan.guard.ifExists();
+        if (write.plan.guard.ifExists() || write.plan.guard.ifNotExists())
+            return exists == write.plan.guard.ifExists();
         write.scope.moveTo(row, List.of());
         return write.plan.conditions.stream().allMatch(condition -> condition.holds(write.scope));
     }
@@ -125,14 +175,20 @@ final class ConditionalRun implements RowStore.Decision {
             content.value(Numbers.ofBoolean(false));
             for (Column column : columns) content.value(row.value(column));
         }
-        execution.answer(new Response.Rows(new Response.Heading(table.keyspace(), table.name(), slots), columns.isEmpty() ? 1 : shown.size(), content.toBytes(), null));
+        execution.answer(
+                new Response.Rows(
+                        new Response.Heading(table.keyspace(), table.name(), slots),
+                        columns.isEmpty() ? 1 : shown.size(),
+                        content.toBytes(),
+                        null));
     }
 
     private List<Column> shownColumns() {
         var columns = new LinkedHashSet<Column>();
         if (batch) table.columns().stream().filter(Column::isKey).forEach(columns::add);
         for (Write write : writes) {
-            if (write.plan.guard.ifExists() || write.plan.guard.ifNotExists()) return table.columns();
+            if (write.plan.guard.ifExists() || write.plan.guard.ifNotExists())
+                return table.columns();
             for (ColumnCondition condition : write.plan.conditions) columns.add(condition.column());
         }
         return List.copyOf(columns);

@@ -11,14 +11,28 @@ import io.capstan.cql.term.Scope;
 import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.term.Values;
-/// One run of a statement: the client's options, what the statement may use, and where its answer goes.
+
+/// One run of a statement: the client's options, what the statement may use, and where its answer
+/// goes.
 public interface Execution {
     /// What a client sends with a statement. A page size of 0 turns paging off.
-    record Options(Level level, Values values, int pageSize, @Nullable Bytes pagingState, Level serialLevel, @Nullable Long timestamp, boolean skipsHeading) {}
+    record Options(
+            Level level,
+            Values values,
+            int pageSize,
+            @Nullable Bytes pagingState,
+            Level serialLevel,
+            @Nullable Long timestamp,
+            boolean skipsHeading) {}
 
     /// Reads rows as [RowStore#read] does.
     interface Reader {
-        void read(RowQuery query, Level level, int expectedRows, RowVisitor visitor, Consumer<StoreOutcome> done);
+        void read(
+                RowQuery query,
+                Level level,
+                int expectedRows,
+                RowVisitor visitor,
+                Consumer<StoreOutcome> done);
     }
 
     Options options();

@@ -18,6 +18,7 @@ public sealed interface Plan permits SelectPlan, ModificationPlan, BatchPlan {
 
     /// With an empty `table`, the grant is on all tables of the keyspace.
     static Grant grant(Privilege privilege, String keyspace, String table) {
-        return Grant.on(privilege, Storage.PREFIX + keyspace + "." + (table.isEmpty() ? "*" : table));
+        return Grant.on(
+                privilege, Storage.PREFIX + keyspace + "." + (table.isEmpty() ? "*" : table));
     }
 }

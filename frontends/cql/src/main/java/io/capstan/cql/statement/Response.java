@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.term.Slot;
+
 /// The result of a statement.
 public sealed interface Response {
     Response NOTHING = new Nothing();
@@ -16,7 +17,8 @@ public sealed interface Response {
 
     /// `content` has the values of `count` rows as the protocol sends them. If `pagingState` is not
     /// null, more may follow.
-    record Rows(Heading heading, int count, Bytes content, @Nullable Bytes pagingState) implements Response {}
+    record Rows(Heading heading, int count, Bytes content, @Nullable Bytes pagingState)
+            implements Response {}
 
     record KeyspaceSet(String keyspace) implements Response {}
 

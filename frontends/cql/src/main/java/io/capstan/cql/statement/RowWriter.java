@@ -9,11 +9,20 @@ import org.jspecify.annotations.Nullable;
 import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.row.RowValues;
 import io.capstan.cql.term.Scope;
+
 /// Adds the cells of one statement to one row. `present` is the row as it was read, if it was.
-record RowWriter(PartitionUpdate update, Bytes clustering, Scope scope, long timestamp, int ttlSeconds, @Nullable RowValues present) {
+record RowWriter(
+        PartitionUpdate update,
+        Bytes clustering,
+        Scope scope,
+        long timestamp,
+        int ttlSeconds,
+        @Nullable RowValues present) {
     void add(Cell cell) {
         boolean expires = ttlSeconds > 0 && cell.kind() == Cell.Kind.VALUE;
-        update.add(clustering, expires ? cell.expiring(ttlSeconds, scope.environment().nowMillis() / 1000) : cell);
+        update.add(
+                clustering,
+                expires ? cell.expiring(ttlSeconds, scope.environment().nowMillis() / 1000) : cell);
     }
 
     /// Replaces all of a column; null deletes it.
@@ -27,14 +36,26 @@ record RowWriter(PartitionUpdate update, Bytes clustering, Scope scope, long tim
     }
 
     void put(Column column, Bytes element, @Nullable Bytes value) {
-        add(value == null ? Cell.tombstone(column.id(), element, timestamp) : Cell.value(column.id(), element, value, timestamp));
+        add(
+                value == null
+                        ? Cell.tombstone(column.id(), element, timestamp)
+                        : Cell.value(column.id(), element, value, timestamp));
     }
 
     void extend(Column column, @Nullable Bytes value, boolean inFront) {
         if (value == null) return;
         Scope.Environment node = scope.environment();
-        ElementCells.of(column, value, timestamp, () -> ElementCells.listPrefix((inFront ? -1 : 1) * node.nextMicros(), node.randomLong())).forEach(this::add);
+        ElementCells.of(
+                        column,
+                        value,
+                        timestamp,
+                        () ->
+                                ElementCells.listPrefix(
+                                        (inFront ? -1 : 1) * node.nextMicros(), node.randomLong()))
+                .forEach(this::add);
     }
 
-    List<Cell> presentCells(Column column) { return present == null ? List.of() : present.cells(column); }
+    List<Cell> presentCells(Column column) {
+        return present == null ? List.of() : present.cells(column);
+    }
 }

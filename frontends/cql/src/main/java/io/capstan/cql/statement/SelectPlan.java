@@ -27,8 +27,10 @@ public final class SelectPlan implements Plan {
     final Selection selection;
     final Where where;
     final boolean distinct;
+
     /// What the rows of a group have in common besides their partition; null without `GROUP BY`.
     final @Nullable List<Term> groupBy;
+
     final List<Column> orderBy = new ArrayList<>();
     final boolean reversed;
     final @Nullable Term limit;
@@ -38,33 +40,61 @@ public final class SelectPlan implements Plan {
     public SelectPlan(Statement.Select select, Schema schema, Markers markers) {
         table = schema.require(select.table());
         stored = Storage.of(table);
-        grants = table.isSystem() ? List.of() : List.of(Plan.grant(Privilege.READ, table.keyspace(), table.name()));
+        grants =
+                table.isSystem()
+                        ? List.of()
+                        : List.of(Plan.grant(Privilege.READ, table.keyspace(), table.name()));
         var compiler = new TermCompiler(schema.require(table.keyspace()), table, markers);
         selection = new Selection(select, compiler);
         where = new Where(select.where(), compiler);
         List<Column> read = selection.columnsRead();
-        boolean onlyStatics = !select.selectors().isEmpty() && read.stream().anyMatch(Column::isStatic) && read.stream().allMatch(column -> column.isStatic() || column.isPartitionKey());
+        boolean onlyStatics =
+                !select.selectors().isEmpty()
+                        && read.stream().anyMatch(Column::isStatic)
+                        && read.stream()
+                                .allMatch(column -> column.isStatic() || column.isPartitionKey());
         boolean usesIndex = where.checkSelect(select.allowFiltering(), onlyStatics);
         distinct = select.distinct();
         if (distinct) checkDistinct(select);
         groupBy = select.groupBy().isEmpty() ? null : grouping(select.groupBy(), compiler);
-        check(groupBy != null || !selection.aggregates() || select.perPartitionLimit() == null, "PER PARTITION LIMIT is not allowed with aggregate queries.");
+        check(
+                groupBy != null || !selection.aggregates() || select.perPartitionLimit() == null,
+                "PER PARTITION LIMIT is not allowed with aggregate queries.");
         reversed = !select.orderBy().isEmpty() && order(select.orderBy(), usesIndex);
-        if (!select.allowFiltering() && (usesIndex || !where.namesPartitions())) where.checkNeedsNoFiltering();
-        perPartitionLimit = select.perPartitionLimit() == null ? null : compiler.compile(select.perPartitionLimit(), "[per_partition_limit]", Scalar.INT);
-        limit = select.limit() == null ? null : compiler.compile(select.limit(), "[limit]", Scalar.INT);
+        if (!select.allowFiltering() && (usesIndex || !where.namesPartitions()))
+            where.checkNeedsNoFiltering();
+        perPartitionLimit =
+                select.perPartitionLimit() == null
+                        ? null
+                        : compiler.compile(
+                                select.perPartitionLimit(), "[per_partition_limit]", Scalar.INT);
+        limit =
+                select.limit() == null
+                        ? null
+                        : compiler.compile(select.limit(), "[limit]", Scalar.INT);
     }
 
     private void checkDistinct(Statement.Select select) {
-        check(select.perPartitionLimit() == null, "PER PARTITION LIMIT is not allowed with SELECT DISTINCT queries");
-        check(!where.restrictsRows(), "SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.");
+        check(
+                select.perPartitionLimit() == null,
+                "PER PARTITION LIMIT is not allowed with SELECT DISTINCT queries");
+        check(
+                !where.restrictsRows(),
+                "SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.");
         var read = new ArrayList<>(selection.columnsRead());
-        for (Statement.Ordering ordering : select.orderBy()) if (where.hasInOnPartition()) read.add(table.require(ordering.column()));
+        for (Statement.Ordering ordering : select.orderBy())
+            if (where.hasInOnPartition()) read.add(table.require(ordering.column()));
         for (Column column : read) {
-            check(column.isPartitionKey() || column.isStatic(), "SELECT DISTINCT queries must only request partition key columns and/or static columns (not {})", column);
+            check(
+                    column.isPartitionKey() || column.isStatic(),
+                    "SELECT DISTINCT queries must only request partition key columns and/or static columns (not {})",
+                    column);
         }
         for (Column column : table.partitionKey()) {
-            check(where.namesPartitions() || selection.columnsRead().contains(column), "SELECT DISTINCT queries must request all the partition key columns (missing {})", column);
+            check(
+                    where.namesPartitions() || selection.columnsRead().contains(column),
+                    "SELECT DISTINCT queries must request all the partition key columns (missing {})",
+                    column);
         }
     }
 
@@ -76,17 +106,37 @@ public final class SelectPlan implements Plan {
             int before = compiler.columnsRead().size();
             Term term = compiler.select(element);
             if (!(element instanceof Expression.ColumnName)) {
-                check(i == elements.size() - 1, "Functions are only supported on the last element of the GROUP BY clause");
-                check(element instanceof Expression.Call call && call.name().equals("floor"), "Only monotonic functions are supported in the GROUP BY clause. Got: {} ", element);
-                check(compiler.columnsRead().size() == before + 1, "GROUP BY functions accept only one clustering column as parameter, got: {}", element);
+                check(
+                        i == elements.size() - 1,
+                        "Functions are only supported on the last element of the GROUP BY clause");
+                check(
+                        element instanceof Expression.Call call && call.name().equals("floor"),
+                        "Only monotonic functions are supported in the GROUP BY clause. Got: {} ",
+                        element);
+                check(
+                        compiler.columnsRead().size() == before + 1,
+                        "GROUP BY functions accept only one clustering column as parameter, got: {}",
+                        element);
             }
             Column column = compiler.columnsRead().getLast();
-            check(column.isKey(), "Group by is currently only supported on the columns of the PRIMARY KEY, got {}", column);
-            next = reach(table.columns(), next, column, "Group by currently only support groups of columns following their declared order in the PRIMARY KEY");
+            check(
+                    column.isKey(),
+                    "Group by is currently only supported on the columns of the PRIMARY KEY, got {}",
+                    column);
+            next =
+                    reach(
+                            table.columns(),
+                            next,
+                            column,
+                            "Group by currently only support groups of columns following their declared order in the PRIMARY KEY");
             if (column.isClustering()) terms.add(term);
         }
-        check(next >= table.partitionKey().size(), "Group by is not supported on only a part of the partition key");
-        check(!distinct || terms.isEmpty(), "Grouping on clustering columns is not allowed for SELECT DISTINCT queries");
+        check(
+                next >= table.partitionKey().size(),
+                "Group by is not supported on only a part of the partition key");
+        check(
+                !distinct || terms.isEmpty(),
+                "Grouping on clustering columns is not allowed for SELECT DISTINCT queries");
         return terms;
     }
 
@@ -99,13 +149,23 @@ public final class SelectPlan implements Plan {
 
     private boolean order(List<Statement.Ordering> orderings, boolean usesIndex) {
         check(!usesIndex, "ORDER BY with 2ndary indexes is not supported, except for ANN queries.");
-        check(where.namesPartitions() && !where.restrictsToken(), "ORDER BY is only supported when the partition key is restricted by an EQ or an IN.");
+        check(
+                where.namesPartitions() && !where.restrictsToken(),
+                "ORDER BY is only supported when the partition key is restricted by an EQ or an IN.");
         var directions = new TreeSet<Boolean>();
         int next = 0;
         for (Statement.Ordering ordering : orderings) {
             Column column = table.require(ordering.column());
-            check(column.isClustering(), "Order by is currently only supported on the clustered columns of the PRIMARY KEY, got {}", column);
-            next = reach(table.clustering(), next, column, "Order by currently only supports the ordering of columns following their declared order in the PRIMARY KEY");
+            check(
+                    column.isClustering(),
+                    "Order by is currently only supported on the clustered columns of the PRIMARY KEY, got {}",
+                    column);
+            next =
+                    reach(
+                            table.clustering(),
+                            next,
+                            column,
+                            "Order by currently only supports the ordering of columns following their declared order in the PRIMARY KEY");
             directions.add(ordering.descending() != column.descending());
             orderBy.add(column);
         }
@@ -113,11 +173,22 @@ public final class SelectPlan implements Plan {
         return directions.first();
     }
 
-    public Response.Heading heading() { return selection.heading(); }
+    public Response.Heading heading() {
+        return selection.heading();
+    }
 
-    @Override public List<Grant> grants() { return grants; }
+    @Override
+    public List<Grant> grants() {
+        return grants;
+    }
 
-    @Override public List<Integer> routingMarkers() { return where.routingMarkers(); }
+    @Override
+    public List<Integer> routingMarkers() {
+        return where.routingMarkers();
+    }
 
-    @Override public void run(Execution execution) { new SelectRun(this, execution).start(); }
+    @Override
+    public void run(Execution execution) {
+        new SelectRun(this, execution).start();
+    }
 }

@@ -22,14 +22,18 @@ import java.util.stream.Stream;
 import io.capstan.cql.term.Term;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
-/// Reads one page of a `SELECT`: filters the rows of the store, groups them, and counts them against the limits.
+
+/// Reads one page of a `SELECT`: filters the rows of the store, groups them, and counts them
+/// against the limits.
 ///
 /// A row of the result is written only when it is complete, so a page never ends within a group.
 final class SelectRun implements RowVisitor {
     /// A page ends early at this size.
     private static final int FULL_PAGE_BYTES = 4 << 20;
+
     /// A larger result without paging is refused.
     private static final int MAX_RESULT_BYTES = 64 << 20;
+
     private static final int ROWS_PER_FETCH = 1000;
 
     /// The rows that become one row of the result. Columns show the values of the first.
@@ -66,9 +70,13 @@ final class SelectRun implements RowVisitor {
         nowSeconds = execution.environment().nowMillis() / 1000;
         limit = limit(plan.limit, scope);
         perPartitionLimit = plan.distinct ? 1 : limit(plan.perPartitionLimit, scope);
-        pageSize = execution.options().pageSize() > 0 ? execution.options().pageSize() : Integer.MAX_VALUE;
+        pageSize =
+                execution.options().pageSize() > 0
+                        ? execution.options().pageSize()
+                        : Integer.MAX_VALUE;
         filters = plan.where.filters(scope);
-        unsorted = !plan.orderBy.isEmpty() && plan.where.hasInOnPartition() ? new ArrayList<>() : null;
+        unsorted =
+                !plan.orderBy.isEmpty() && plan.where.hasInOnPartition() ? new ArrayList<>() : null;
     }
 
     private static int limit(@Nullable Term term, Scope scope) {
@@ -82,15 +90,26 @@ final class SelectRun implements RowVisitor {
     void start() {
         Level level = execution.options().level();
         check(level != Level.ANY, "ANY ConsistencyLevel is only supported for writes");
-        check(unsorted == null || pageSize == Integer.MAX_VALUE || (limit <= pageSize && !isGrouped()), "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
+        check(
+                unsorted == null
+                        || pageSize == Integer.MAX_VALUE
+                        || (limit <= pageSize && !isGrouped()),
+                "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
         if (execution.options().pagingState() != null) {
             PagingState state = PagingState.decode(execution.options().pagingState());
             last = state.after();
             rowsBefore = state.rows();
             rowsOfPartition = state.rowsOfPartition();
         }
-        List<RowQuery> queries = plan.where.namesPartitions() ? partitions() : Stream.ofNullable(plan.where.scan(plan.stored, scope, last)).toList();
-        check(!level.isSerial() || plan.table.isSystem() || (plan.where.namesPartitions() && queries.size() <= 1), "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");
+        List<RowQuery> queries =
+                plan.where.namesPartitions()
+                        ? partitions()
+                        : Stream.ofNullable(plan.where.scan(plan.stored, scope, last)).toList();
+        check(
+                !level.isSerial()
+                        || plan.table.isSystem()
+                        || (plan.where.namesPartitions() && queries.size() <= 1),
+                "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");
         read(queries, 0);
     }
 
@@ -102,9 +121,17 @@ final class SelectRun implements RowVisitor {
         int resumed = last == null ? -1 : keys.indexOf(last.partitionKey());
         if (last != null) {
             if (resumed < 0) throw CqlException.protocol("Invalid value for the paging state");
-            if (last.clustering() != null && plan.stored.clustered()) queries.add(new RowQuery.Partition(plan.stored, last.partitionKey(), slices, plan.reversed, last.clustering()));
+            if (last.clustering() != null && plan.stored.clustered())
+                queries.add(
+                        new RowQuery.Partition(
+                                plan.stored,
+                                last.partitionKey(),
+                                slices,
+                                plan.reversed,
+                                last.clustering()));
         }
-        for (Bytes key : keys.subList(resumed + 1, keys.size())) queries.add(new RowQuery.Partition(plan.stored, key, slices, plan.reversed, null));
+        for (Bytes key : keys.subList(resumed + 1, keys.size()))
+            queries.add(new RowQuery.Partition(plan.stored, key, slices, plan.reversed, null));
         return queries;
     }
 
@@ -114,24 +141,38 @@ final class SelectRun implements RowVisitor {
             finish(queries);
             return;
         }
-        Execution.Reader reader = plan.table.isSystem() ? execution.systemRows(plan.table) : execution.store()::read;
+        Execution.Reader reader =
+                plan.table.isSystem() ? execution.systemRows(plan.table) : execution.store()::read;
         boolean exact = filters.isEmpty() && !isGrouped();
-        int wanted = Math.min(Math.min(limit - rowsBefore, pageSize) - (unsorted == null ? rows : 0), plan.where.namesPartitions() ? perPartitionLimit : Integer.MAX_VALUE);
+        int wanted =
+                Math.min(
+                        Math.min(limit - rowsBefore, pageSize) - (unsorted == null ? rows : 0),
+                        plan.where.namesPartitions() ? perPartitionLimit : Integer.MAX_VALUE);
         Runnable next = () -> read(queries, index + 1);
         // The store may answer at once, and a long IN list must not deepen the stack.
         Runnable then = index + 1 < queries.size() ? () -> execution.later(next) : next;
-        reader.read(queries.get(index), execution.options().level(), exact ? Math.clamp(wanted, 1, ROWS_PER_FETCH) : ROWS_PER_FETCH, this, execution.then(then));
+        reader.read(
+                queries.get(index),
+                execution.options().level(),
+                exact ? Math.clamp(wanted, 1, ROWS_PER_FETCH) : ROWS_PER_FETCH,
+                this,
+                execution.then(then));
     }
 
-    private boolean isGrouped() { return plan.groupBy != null || plan.selection.aggregates(); }
+    private boolean isGrouped() {
+        return plan.groupBy != null || plan.selection.aggregates();
+    }
 
-    @Override public Next visit(Bytes partitionKey, LiveRow storedStatics, @Nullable LiveRow storedRow) {
+    @Override
+    public Next visit(Bytes partitionKey, LiveRow storedStatics, @Nullable LiveRow storedRow) {
         try {
             LiveRow statics = RowValues.current(plan.table, storedStatics);
             LiveRow row = storedRow == null ? null : RowValues.current(plan.table, storedRow);
-            if (row == null ? statics.isEmpty() || plan.where.restrictsRows() : row.isEmpty()) return Next.ROW;
+            if (row == null ? statics.isEmpty() || plan.where.restrictsRows() : row.isEmpty())
+                return Next.ROW;
             var values = new RowValues(plan.table, partitionKey, statics, row, nowSeconds);
-            for (Predicate<Scope.Source> filter : filters) if (!filter.test(values)) return Next.ROW;
+            for (Predicate<Scope.Source> filter : filters)
+                if (!filter.test(values)) return Next.ROW;
             Next next = isGrouped() ? addToGroup(values) : add(values);
             stopped = next == Next.STOP;
             return next;
@@ -154,7 +195,9 @@ final class SelectRun implements RowVisitor {
         if (plan.distinct && samePartition) return Next.PARTITION;
         scope.moveTo(values, List.of());
         var key = new ArrayList<@Nullable Bytes>();
-        if (plan.groupBy != null) for (Term term : plan.groupBy) key.add(OrderedBytes.of(term.type(), term.evaluate(scope)));
+        if (plan.groupBy != null)
+            for (Term term : plan.groupBy)
+                key.add(OrderedBytes.of(term.type(), term.evaluate(scope)));
         if (group != null && plan.groupBy != null && !(samePartition && key.equals(group.key))) {
             Group complete = group;
             group = null;
@@ -169,7 +212,9 @@ final class SelectRun implements RowVisitor {
         return Next.ROW;
     }
 
-    private boolean isInLastPartition(RowValues values) { return last != null && last.partitionKey().equals(values.position().partitionKey()); }
+    private boolean isInLastPartition(RowValues values) {
+        return last != null && last.partitionKey().equals(values.position().partitionKey());
+    }
 
     /// Writes a row of the result, and returns whether the page takes another.
     private boolean emit(@Nullable RowValues values, List<Aggregate> aggregates) {
@@ -178,7 +223,10 @@ final class SelectRun implements RowVisitor {
         int before = out.length();
         plan.selection.write(scope, out);
         bytes += out.length() - before;
-        check(bytes <= MAX_RESULT_BYTES, "The result is larger than {} MiB; ask for pages, or for fewer rows", MAX_RESULT_BYTES >> 20);
+        check(
+                bytes <= MAX_RESULT_BYTES,
+                "The result is larger than {} MiB; ask for pages, or for fewer rows",
+                MAX_RESULT_BYTES >> 20);
         rows++;
         rowsOfPartition++;
         if (unsorted != null) {
@@ -186,8 +234,16 @@ final class SelectRun implements RowVisitor {
             return true;
         }
         if (rowsBefore + rows >= limit) return false;
-        if (last == null || pageSize == Integer.MAX_VALUE || (rows < pageSize && bytes < FULL_PAGE_BYTES)) return true;
-        nextPage = new PagingState(rowsOfPartition >= perPartitionLimit ? new RowQuery.Position(last.partitionKey(), null) : last, rowsBefore + rows, rowsOfPartition);
+        if (last == null
+                || pageSize == Integer.MAX_VALUE
+                || (rows < pageSize && bytes < FULL_PAGE_BYTES)) return true;
+        nextPage =
+                new PagingState(
+                        rowsOfPartition >= perPartitionLimit
+                                ? new RowQuery.Position(last.partitionKey(), null)
+                                : last,
+                        rowsBefore + rows,
+                        rowsOfPartition);
         return false;
     }
 
@@ -212,7 +268,17 @@ final class SelectRun implements RowVisitor {
             rows = Math.min(rows, limit);
             for (Unsorted row : unsorted.subList(0, rows)) content.raw(row.content);
         }
-        boolean oneRow = nextPage != null && queries.size() == 1 && plan.where.namesPartitions() && plan.where.namesRows() && !plan.where.hasInOnClustering();
-        execution.answer(new Response.Rows(plan.heading(), rows, content.toBytes(), nextPage == null || oneRow ? null : nextPage.encode()));
+        boolean oneRow =
+                nextPage != null
+                        && queries.size() == 1
+                        && plan.where.namesPartitions()
+                        && plan.where.namesRows()
+                        && !plan.where.hasInOnClustering();
+        execution.answer(
+                new Response.Rows(
+                        plan.heading(),
+                        rows,
+                        content.toBytes(),
+                        nextPage == null || oneRow ? null : nextPage.encode()));
     }
 }

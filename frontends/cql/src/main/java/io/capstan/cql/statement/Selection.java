@@ -17,6 +17,7 @@ import java.util.StringJoiner;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
+
 /// The columns of a `SELECT`'s result, and how a row or a group of rows becomes their values.
 final class Selection {
     private final List<Slot> slots = new ArrayList<>();
@@ -34,32 +35,52 @@ final class Selection {
         }
         for (Statement.Selected selected : select.selectors()) {
             terms.add(compiler.select(selected.value()));
-            slots.add(new Slot(selected.alias() == null ? name(selected.value(), table) : selected.alias(), terms.getLast().type()));
+            slots.add(
+                    new Slot(
+                            selected.alias() == null
+                                    ? name(selected.value(), table)
+                                    : selected.alias(),
+                            terms.getLast().type()));
         }
         aggregations = List.copyOf(compiler.aggregations());
         columnsRead = List.copyOf(compiler.columnsRead());
         json = select.json();
-        heading = new Response.Heading(table.keyspace(), table.name(), json ? List.of(new Slot("[json]", Scalar.TEXT)) : slots);
+        heading =
+                new Response.Heading(
+                        table.keyspace(),
+                        table.name(),
+                        json ? List.of(new Slot("[json]", Scalar.TEXT)) : slots);
     }
 
     /// A cast that changes nothing, and parentheses, leave no trace in the name.
     private static String name(Expression selector, Table table) {
-        if (selector instanceof Expression.TupleLiteral(List<Expression> one) && one.size() == 1) return name(one.getFirst(), table);
-        if (selector instanceof Expression.Cast(Expression.ColumnName(String column), Scalar type) && table.require(column).type() == type) return column;
+        if (selector instanceof Expression.TupleLiteral(List<Expression> one) && one.size() == 1)
+            return name(one.getFirst(), table);
+        if (selector instanceof Expression.Cast(Expression.ColumnName(String column), Scalar type)
+                && table.require(column).type() == type) return column;
         return selector.toString();
     }
 
-    Response.Heading heading() { return heading; }
+    Response.Heading heading() {
+        return heading;
+    }
 
-    List<Column> columnsRead() { return columnsRead; }
+    List<Column> columnsRead() {
+        return columnsRead;
+    }
 
-    boolean aggregates() { return !aggregations.isEmpty(); }
+    boolean aggregates() {
+        return !aggregations.isEmpty();
+    }
 
-    List<Aggregate> startGroup() { return aggregations.stream().map(each -> each.start().get()).toList(); }
+    List<Aggregate> startGroup() {
+        return aggregations.stream().map(each -> each.start().get()).toList();
+    }
 
     /// Adds the scope's row to the group.
     void accumulate(List<Aggregate> group, Scope scope) {
-        for (int i = 0; i < group.size(); i++) group.get(i).add(aggregations.get(i).argument().evaluate(scope));
+        for (int i = 0; i < group.size(); i++)
+            group.get(i).add(aggregations.get(i).argument().evaluate(scope));
     }
 
     void write(Scope scope, BodyWriter out) {
@@ -71,7 +92,10 @@ final class Selection {
         for (int i = 0; i < terms.size(); i++) {
             String name = slots.get(i).name();
             String key = name.equals(name.toLowerCase(Locale.ROOT)) ? name : '"' + name + '"';
-            text.add(JsonValues.quote(key) + ": " + JsonValues.print(terms.get(i).type(), terms.get(i).evaluate(scope)));
+            text.add(
+                    JsonValues.quote(key)
+                            + ": "
+                            + JsonValues.print(terms.get(i).type(), terms.get(i).evaluate(scope)));
         }
         out.value(Bytes.utf8(text.toString()));
     }

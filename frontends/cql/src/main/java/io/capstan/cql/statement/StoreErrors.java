@@ -6,6 +6,7 @@ import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.store.Level;
 import io.capstan.cql.store.StoreOutcome;
 import static io.capstan.cql.error.CqlException.invalid;
+
 /// The store's failures as errors of the protocol. An unknown outcome is always a timeout.
 public final class StoreErrors {
     private StoreErrors() {}
@@ -14,17 +15,40 @@ public final class StoreErrors {
         switch (outcome) {
             case StoreOutcome.Done _ -> {}
             case StoreOutcome.Unavailable(Level level, int required, int alive) ->
-                    throw new CqlException(ErrorKind.UNAVAILABLE, "Cannot achieve consistency level " + level, new BodyWriter().int16(level.ordinal()).int32(required).int32(alive).toBytes());
+                    throw new CqlException(
+                            ErrorKind.UNAVAILABLE,
+                            "Cannot achieve consistency level " + level,
+                            new BodyWriter()
+                                    .int16(level.ordinal())
+                                    .int32(required)
+                                    .int32(alive)
+                                    .toBytes());
             case StoreOutcome.Timeout timeout -> throw timedOut(timeout);
-            case StoreOutcome.Overloaded(String message) -> throw new CqlException(ErrorKind.OVERLOADED, message);
-            case StoreOutcome.TableMissing(String table) -> throw invalid("table {} does not exist; it was dropped while the statement ran", table);
-            case StoreOutcome.Invalid(String message) -> throw new CqlException(ErrorKind.INVALID, message);
+            case StoreOutcome.Overloaded(String message) ->
+                    throw new CqlException(ErrorKind.OVERLOADED, message);
+            case StoreOutcome.TableMissing(String table) ->
+                    throw invalid(
+                            "table {} does not exist; it was dropped while the statement ran",
+                            table);
+            case StoreOutcome.Invalid(String message) ->
+                    throw new CqlException(ErrorKind.INVALID, message);
         }
     }
 
     public static CqlException timedOut(StoreOutcome.Timeout timeout) {
-        var details = new BodyWriter().int16(timeout.level().ordinal()).int32(timeout.received()).int32(timeout.required());
-        if (timeout.step() == StoreOutcome.Step.READ) return new CqlException(ErrorKind.READ_TIMEOUT, "Operation timed out: " + timeout.reason(), details.int8(0).toBytes());
-        return new CqlException(ErrorKind.WRITE_TIMEOUT, "Operation timed out, and may take effect or not: " + timeout.reason(), details.string(timeout.step().name()).toBytes());
+        var details =
+                new BodyWriter()
+                        .int16(timeout.level().ordinal())
+                        .int32(timeout.received())
+                        .int32(timeout.required());
+        if (timeout.step() == StoreOutcome.Step.READ)
+            return new CqlException(
+                    ErrorKind.READ_TIMEOUT,
+                    "Operation timed out: " + timeout.reason(),
+                    details.int8(0).toBytes());
+        return new CqlException(
+                ErrorKind.WRITE_TIMEOUT,
+                "Operation timed out, and may take effect or not: " + timeout.reason(),
+                details.string(timeout.step().name()).toBytes());
     }
 }

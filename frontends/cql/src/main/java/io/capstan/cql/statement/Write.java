@@ -9,13 +9,16 @@ import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.row.RowValues;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.store.Slice;
+
 /// A modification with its values: the partitions and rows that it names, and its cells for them.
 final class Write {
     final ModificationPlan plan;
     final Scope scope;
     final List<Bytes> partitionKeys;
+
     /// None if it changes only static columns.
     final List<Slice> slices;
+
     private final int ttlSeconds;
 
     Write(ModificationPlan plan, Scope scope) {
@@ -26,24 +29,43 @@ final class Write {
         ttlSeconds = plan.ttlSeconds(scope);
     }
 
-    /// `present` gives the row with a clustering key as it was read, or the static columns for an empty one.
-    void addTo(PartitionUpdate update, long timestamp, Function<Bytes, @Nullable RowValues> present) {
+    /// `present` gives the row with a clustering key as it was read, or the static columns for an
+    /// empty one.
+    void addTo(
+            PartitionUpdate update, long timestamp, Function<Bytes, @Nullable RowValues> present) {
         if (plan.deletesRows) {
             if (!plan.where.restrictsClustering()) update.deletePartition(timestamp);
             else for (Slice slice : slices) update.deleteRows(slice, timestamp);
             return;
         }
         if (plan.where.namesRows()) {
-            for (Slice slice : slices) writeRow(new RowWriter(update, slice.from(), scope, timestamp, ttlSeconds, present.apply(slice.from())));
+            for (Slice slice : slices)
+                writeRow(
+                        new RowWriter(
+                                update,
+                                slice.from(),
+                                scope,
+                                timestamp,
+                                ttlSeconds,
+                                present.apply(slice.from())));
         }
         if (!plan.table.hasStatics() || (slices.isEmpty() && !plan.onlyStatics)) return;
-        var statics = new RowWriter(update, Bytes.EMPTY, scope, timestamp, ttlSeconds, present.apply(Bytes.EMPTY));
-        for (ColumnChange change : plan.changes) if (change.column().isStatic()) change.action().accept(statics);
+        var statics =
+                new RowWriter(
+                        update,
+                        Bytes.EMPTY,
+                        scope,
+                        timestamp,
+                        ttlSeconds,
+                        present.apply(Bytes.EMPTY));
+        for (ColumnChange change : plan.changes)
+            if (change.column().isStatic()) change.action().accept(statics);
     }
 
     private void writeRow(RowWriter row) {
         if (plan.inserts) row.add(Cell.marker(row.timestamp()));
         plan.scaledKeys.forEach((column, value) -> row.set(column, value.evaluate(scope)));
-        for (ColumnChange change : plan.changes) if (!change.column().isStatic()) change.action().accept(row);
+        for (ColumnChange change : plan.changes)
+            if (!change.column().isStatic()) change.action().accept(row);
     }
 }

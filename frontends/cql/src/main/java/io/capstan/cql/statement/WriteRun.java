@@ -15,7 +15,9 @@ import io.capstan.cql.store.RowVisitor;
 import java.util.TreeMap;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
-/// Runs modifications without conditions: reads the rows that changes of lists need, and then writes all at once.
+
+/// Runs modifications without conditions: reads the rows that changes of lists need, and then
+/// writes all at once.
 final class WriteRun {
     /// A statement or batch that changes more rows is refused.
     private static final int MAX_ROWS = 65_536;
@@ -45,11 +47,17 @@ final class WriteRun {
         check(!level.isSerial(), "You must use conditional updates for serializable writes");
         long rows = 0;
         for (Write write : writes) {
-            if (level == Level.ANY && write.plan.table.hasCounters()) throw invalid("Consistency level ANY is not yet supported for counter table {}", write.plan.table.name());
-            check(level != Level.ANY || !write.plan.needsRow, "Write operation require a read but consistency ANY is not supported on reads");
+            if (level == Level.ANY && write.plan.table.hasCounters())
+                throw invalid(
+                        "Consistency level ANY is not yet supported for counter table {}",
+                        write.plan.table.name());
+            check(
+                    level != Level.ANY || !write.plan.needsRow,
+                    "Write operation require a read but consistency ANY is not supported on reads");
             rows += (long) write.partitionKeys.size() * Math.max(1, write.slices.size());
         }
-        if (rows > MAX_ROWS) throw invalid("The statement changes {} rows; the limit is {}", rows, MAX_ROWS);
+        if (rows > MAX_ROWS)
+            throw invalid("The statement changes {} rows; the limit is {}", rows, MAX_ROWS);
         continueAt(0, 0);
     }
 
@@ -67,28 +75,55 @@ final class WriteRun {
         var all = new ArrayList<>(updates.values());
         all.removeIf(PartitionUpdate::isEmpty);
         if (all.isEmpty()) execution.answer(Response.NOTHING);
-        else execution.store().write(all, logged && all.size() > 1, execution.options().level(), execution.then(() -> execution.answer(Response.NOTHING)));
+        else
+            execution
+                    .store()
+                    .write(
+                            all,
+                            logged && all.size() > 1,
+                            execution.options().level(),
+                            execution.then(() -> execution.answer(Response.NOTHING)));
     }
 
     private void readFirst(int writeIndex, int keyIndex) {
         Write write = writes.get(writeIndex);
         Bytes key = write.partitionKeys.get(keyIndex);
         var rows = new TreeMap<Bytes, RowValues>();
-        RowVisitor collector = (_, statics, row) -> {
-            var values = new RowValues(write.plan.table, key, statics, row, 0);
-            rows.put(row == null ? Bytes.EMPTY : row.clustering(), values);
-            rows.putIfAbsent(Bytes.EMPTY, values);
-            return RowVisitor.Next.ROW;
-        };
-        var query = new RowQuery.Partition(write.plan.stored, key, write.plan.where.namesRows() ? write.slices : List.of(), false, null);
-        execution.store().read(query, execution.options().level(), write.slices.size() + 1, collector, execution.then(() -> {
-            add(write, key, rows::get);
-            execution.later(() -> continueAt(writeIndex, keyIndex + 1));
-        }));
+        RowVisitor collector =
+                (_, statics, row) -> {
+                    var values = new RowValues(write.plan.table, key, statics, row, 0);
+                    rows.put(row == null ? Bytes.EMPTY : row.clustering(), values);
+                    rows.putIfAbsent(Bytes.EMPTY, values);
+                    return RowVisitor.Next.ROW;
+                };
+        var query =
+                new RowQuery.Partition(
+                        write.plan.stored,
+                        key,
+                        write.plan.where.namesRows() ? write.slices : List.of(),
+                        false,
+                        null);
+        execution
+                .store()
+                .read(
+                        query,
+                        execution.options().level(),
+                        write.slices.size() + 1,
+                        collector,
+                        execution.then(() -> {
+                            add(write, key, rows::get);
+                            execution.later(() -> continueAt(writeIndex, keyIndex + 1));
+                        }));
     }
 
     private void add(Write write, Bytes key, Function<Bytes, @Nullable RowValues> present) {
-        PartitionUpdate update = updates.computeIfAbsent(new PartitionName(write.plan.stored.name(), key), _ -> new PartitionUpdate(write.plan.stored, key));
-        write.addTo(update, ModificationPlan.timestamp(write.plan.timestamp, write.scope, timestamp), present);
+        PartitionUpdate update =
+                updates.computeIfAbsent(
+                        new PartitionName(write.plan.stored.name(), key),
+                        _ -> new PartitionUpdate(write.plan.stored, key));
+        write.addTo(
+                update,
+                ModificationPlan.timestamp(write.plan.timestamp, write.scope, timestamp),
+                present);
     }
 }

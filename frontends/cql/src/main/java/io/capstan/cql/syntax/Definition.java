@@ -3,6 +3,7 @@ package io.capstan.cql.syntax;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 /// A statement that changes the schema. `lenient` stands for `IF EXISTS` or `IF NOT EXISTS`.
 public sealed interface Definition extends Statement {
     /// The value of an option after `WITH`.
@@ -12,9 +13,11 @@ public sealed interface Definition extends Statement {
 
     record Entries(Map<String, String> values) implements Property {}
 
-    record CreateKeyspace(String name, boolean lenient, Map<String, Property> properties) implements Definition {}
+    record CreateKeyspace(String name, boolean lenient, Map<String, Property> properties)
+            implements Definition {}
 
-    record AlterKeyspace(String name, boolean lenient, Map<String, Property> properties) implements Definition {}
+    record AlterKeyspace(String name, boolean lenient, Map<String, Property> properties)
+            implements Definition {}
 
     record DropKeyspace(String name, boolean lenient) implements Definition {}
 
@@ -23,8 +26,14 @@ public sealed interface Definition extends Statement {
 
     record PrimaryKey(List<String> partition, List<String> clustering) {}
 
-    record CreateTable(QualifiedName name, boolean lenient, List<ColumnDefinition> columns, List<PrimaryKey> keys,
-            List<Statement.Ordering> order, Map<String, Property> properties) implements Definition {}
+    record CreateTable(
+            QualifiedName name,
+            boolean lenient,
+            List<ColumnDefinition> columns,
+            List<PrimaryKey> keys,
+            List<Statement.Ordering> order,
+            Map<String, Property> properties)
+            implements Definition {}
 
     /// What `ALTER TABLE` or `ALTER TYPE` does.
     sealed interface Alteration {}
@@ -37,21 +46,31 @@ public sealed interface Definition extends Statement {
 
     record SetOptions(Map<String, Property> properties) implements Alteration {}
 
-    record AlterTable(QualifiedName name, boolean lenient, Alteration alteration) implements Definition {}
+    record AlterTable(QualifiedName name, boolean lenient, Alteration alteration)
+            implements Definition {}
 
     record DropTable(QualifiedName name, boolean lenient) implements Definition {}
 
-    record CreateType(QualifiedName name, boolean lenient, List<ColumnDefinition> fields) implements Definition {}
+    record CreateType(QualifiedName name, boolean lenient, List<ColumnDefinition> fields)
+            implements Definition {}
 
-    record AlterType(QualifiedName name, boolean lenient, Alteration alteration) implements Definition {}
+    record AlterType(QualifiedName name, boolean lenient, Alteration alteration)
+            implements Definition {}
 
     record DropType(QualifiedName name, boolean lenient) implements Definition {}
 
     /// `part` is keys, values, entries or full, or empty for the plain column.
     record IndexTarget(String column, String part) {}
 
-    record CreateIndex(@Nullable String name, QualifiedName table, boolean lenient, List<IndexTarget> targets, boolean custom,
-            @Nullable String using, Map<String, Property> properties) implements Definition {}
+    record CreateIndex(
+            @Nullable String name,
+            QualifiedName table,
+            boolean lenient,
+            List<IndexTarget> targets,
+            boolean custom,
+            @Nullable String using,
+            Map<String, Property> properties)
+            implements Definition {}
 
     record DropIndex(QualifiedName name, boolean lenient) implements Definition {}
 }

@@ -2,12 +2,18 @@ package io.capstan.cql.syntax;
 
 import org.jspecify.annotations.Nullable;
 import static io.capstan.cql.error.CqlException.invalid;
+
 /// The name of a table, type or index. Without a keyspace, none was given or in use.
 public record QualifiedName(@Nullable String keyspace, String name) {
     public String requireKeyspace() {
-        if (keyspace == null) throw invalid("No keyspace has been specified. USE a keyspace, or explicitly specify keyspace.tablename");
+        if (keyspace == null)
+            throw invalid(
+                    "No keyspace has been specified. USE a keyspace, or explicitly specify keyspace.tablename");
         return keyspace;
     }
 
-    @Override public String toString() { return keyspace == null ? name : keyspace + "." + name; }
+    @Override
+    public String toString() {
+        return keyspace == null ? name : keyspace + "." + name;
+    }
 }

@@ -14,7 +14,8 @@ import io.capstan.core.id.ClusterId;
 
 /// A node that serves CQL, as drivers see it.
 ///
-/// Its tokens only spread the drivers' requests over the nodes. Any node can coordinate any request.
+/// Its tokens only spread the drivers' requests over the nodes. Any node can coordinate any
+/// request.
 public record Peer(ClusterNode node, Address client, Address internal) {
     private static final int TOKENS = 16;
 
@@ -25,12 +26,21 @@ public record Peer(ClusterNode node, Address client, Address internal) {
             int colon = hostAndPort.lastIndexOf(':');
             String host = hostAndPort.substring(0, colon).replaceAll("[\\[\\]]|%.*", "");
             Bytes ip = Addresses.parse(host.equals("localhost") ? "127.0.0.1" : host);
-            return ip == null ? null : new Address(ip, Integer.parseInt(hostAndPort.substring(colon + 1)));
+            return ip == null
+                    ? null
+                    : new Address(ip, Integer.parseInt(hostAndPort.substring(colon + 1)));
         }
     }
 
     public static List<Peer> all(ClusterView view) {
-        return view.nodes().stream().flatMap(node -> node.address(GatewayKind.CQL).map(Address::parse).map(client -> of(node, client)).stream()).toList();
+        return view.nodes().stream()
+                .flatMap(node ->
+                        node
+                                .address(GatewayKind.CQL)
+                                .map(Address::parse)
+                                .map(client -> of(node, client))
+                                .stream())
+                .toList();
     }
 
     static Peer of(ClusterNode node, Address client) {
@@ -38,15 +48,24 @@ public record Peer(ClusterNode node, Address client, Address internal) {
         return new Peer(node, client, internal == null ? client : internal);
     }
 
-    public static String dataCenter(ClusterNode node) { return node.locality().region().isEmpty() ? "datacenter1" : node.locality().region(); }
+    public static String dataCenter(ClusterNode node) {
+        return node.locality().region().isEmpty() ? "datacenter1" : node.locality().region();
+    }
 
-    String rack() { return node.locality().zone().isEmpty() ? "rack1" : node.locality().zone(); }
+    String rack() {
+        return node.locality().zone().isEmpty() ? "rack1" : node.locality().zone();
+    }
 
-    Bytes hostId(ClusterId cluster) { return Uuids.random(cluster.value(), node.id().value() << 2); }
+    Bytes hostId(ClusterId cluster) {
+        return Uuids.random(cluster.value(), node.id().value() << 2);
+    }
 
     List<String> tokens() {
         var tokens = new ArrayList<String>();
-        for (int i = 0; i < TOKENS; i++) tokens.add(Long.toString(Keys.token(Bytes.ofLong(node.id().value()).concat(Bytes.ofLong(i)))));
+        for (int i = 0; i < TOKENS; i++)
+            tokens.add(
+                    Long.toString(
+                            Keys.token(Bytes.ofLong(node.id().value()).concat(Bytes.ofLong(i)))));
         return tokens;
     }
 }

@@ -1,5 +1,5 @@
-/// The keyspaces `system`, `system_schema` and `system_virtual_schema`, from which drivers learn the
-/// nodes and the schema, and `DESCRIBE`. Their rows are computed for each query.
+/// The keyspaces `system`, `system_schema` and `system_virtual_schema`, from which drivers learn
+/// the nodes and the schema, and `DESCRIBE`. Their rows are computed for each query.
 @NullMarked
 package io.capstan.cql.system;
 

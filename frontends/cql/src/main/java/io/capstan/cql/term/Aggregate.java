@@ -10,6 +10,7 @@ import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.OrderedBytes;
 import java.math.RoundingMode;
 import io.capstan.cql.type.Scalar;
+
 /// The running state of `count`, `min`, `max`, `sum` or `avg`. All of them skip nulls.
 public final class Aggregate {
     private final String function;
@@ -18,6 +19,7 @@ public final class Aggregate {
     private @Nullable Bytes extreme;
     private BigDecimal total = BigDecimal.ZERO;
     private double floatingTotal;
+
     /// What the additions of `floatingTotal` have lost (Kahan summation).
     private double compensation;
 
@@ -26,9 +28,13 @@ public final class Aggregate {
         this.type = type;
     }
 
-    static boolean exists(String function) { return List.of("count", "min", "max", "sum", "avg").contains(function); }
+    static boolean exists(String function) {
+        return List.of("count", "min", "max", "sum", "avg").contains(function);
+    }
 
-    static boolean needsNumbers(String function) { return function.equals("sum") || function.equals("avg"); }
+    static boolean needsNumbers(String function) {
+        return function.equals("sum") || function.equals("avg");
+    }
 
     public void add(@Nullable Bytes value) {
         if (value == null || (value.isEmpty() && needsNumbers(function))) return;
@@ -36,7 +42,10 @@ public final class Aggregate {
         if (needsNumbers(function)) {
             addNumber(Numbers.read((Scalar) type, value));
         } else if (!function.equals("count")) {
-            if (extreme == null || OrderedBytes.compare(type, value, extreme) * (function.equals("max") ? 1 : -1) > 0) extreme = value;
+            if (extreme == null
+                    || OrderedBytes.compare(type, value, extreme)
+                                    * (function.equals("max") ? 1 : -1)
+                            > 0) extreme = value;
         }
     }
 
@@ -48,7 +57,11 @@ public final class Aggregate {
             floatingTotal = sum;
         } else if (type == Scalar.DECIMAL && function.equals("avg")) {
             // Cassandra keeps a running mean, whose rounding shows in the result.
-            total = total.add(Numbers.bounded(Numbers.exact(number)).subtract(total).divide(BigDecimal.valueOf(count), RoundingMode.HALF_EVEN));
+            total =
+                    total.add(
+                            Numbers.bounded(Numbers.exact(number))
+                                    .subtract(total)
+                                    .divide(BigDecimal.valueOf(count), RoundingMode.HALF_EVEN));
         } else {
             total = total.add(Numbers.bounded(Numbers.exact(number)));
         }
@@ -58,9 +71,16 @@ public final class Aggregate {
         if (function.equals("count")) return Bytes.ofLong(count);
         if (!needsNumbers(function)) return extreme;
         long divisor = function.equals("avg") ? Math.max(count, 1) : 1;
-        if (isFloating()) return Numbers.of((Scalar) type, (floatingTotal + compensation) / divisor);
-        return Numbers.of((Scalar) type, type == Scalar.DECIMAL ? total : total.toBigInteger().divide(BigInteger.valueOf(divisor)));
+        if (isFloating())
+            return Numbers.of((Scalar) type, (floatingTotal + compensation) / divisor);
+        return Numbers.of(
+                (Scalar) type,
+                type == Scalar.DECIMAL
+                        ? total
+                        : total.toBigInteger().divide(BigInteger.valueOf(divisor)));
     }
 
-    private boolean isFloating() { return type == Scalar.FLOAT || type == Scalar.DOUBLE; }
+    private boolean isFloating() {
+        return type == Scalar.FLOAT || type == Scalar.DOUBLE;
+    }
 }

@@ -14,43 +14,65 @@ import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.type.Scalar;
 import static io.capstan.cql.error.CqlException.check;
-/// Compiles `writetime`, `maxwritetime` and `ttl`. For a column of many cells, the first and the last give a list.
+
+/// Compiles `writetime`, `maxwritetime` and `ttl`. For a column of many cells, the first and the
+/// last give a list.
 final class CellSelectors {
     private CellSelectors() {}
 
     static Term compile(TermCompiler compiler, Expression.Call call) {
-        if (call.arguments().size() != 1) throw CqlException.syntax("{} takes one column", call.name());
+        if (call.arguments().size() != 1)
+            throw CqlException.syntax("{} takes one column", call.name());
         Expression argument = call.arguments().getFirst();
-        Expression whole = argument instanceof Expression.Field field ? field.of() : argument instanceof Expression.Element element ? element.of() : argument;
-        if (!(whole instanceof Expression.ColumnName(String name))) throw CqlException.unsupported(call.name() + " of " + argument);
+        Expression whole =
+                argument instanceof Expression.Field field
+                        ? field.of()
+                        : argument instanceof Expression.Element element ? element.of() : argument;
+        if (!(whole instanceof Expression.ColumnName(String name)))
+            throw CqlException.unsupported(call.name() + " of " + argument);
         Column column = compiler.table().require(name);
-        check(!column.isKey(), "Cannot use selection function {} on PRIMARY KEY part {}", call.name(), name);
+        check(
+                !column.isKey(),
+                "Cannot use selection function {} on PRIMARY KEY part {}",
+                call.name(),
+                name);
         Term selected = compiler.select(argument);
-        Term.Formula path = column.type().isMultiCell() ? path(compiler, argument, column.type()) : null;
+        Term.Formula path =
+                column.type().isMultiCell() ? path(compiler, argument, column.type()) : null;
         Scalar scalar = call.name().equals("ttl") ? Scalar.INT : Scalar.BIGINT;
-        boolean many = column.type().isMultiCell() && path == null && !call.name().equals("maxwritetime");
+        boolean many =
+                column.type().isMultiCell() && path == null && !call.name().equals("maxwritetime");
         CqlType type = many ? new CqlType.ListType(scalar, true) : scalar;
-        return new Term.Computed(type, scope -> {
-            if (selected.evaluate(scope) == null) return null;
-            List<Scope.CellTimes> cells = scope.times(column);
-            if (many) return Elements.join(type, perElement(column.type(), cells, scalar));
-            Bytes wanted = path == null ? null : path.apply(scope);
-            var newest = cells.stream().filter(cell -> wanted == null || cell.path().equals(wanted)).max(Comparator.comparingLong(Scope.CellTimes::timestamp));
-            return newest.isEmpty() ? null : read(newest.get(), scalar);
-        });
+        return new Term.Computed(
+                type,
+                scope -> {
+                    if (selected.evaluate(scope) == null) return null;
+                    List<Scope.CellTimes> cells = scope.times(column);
+                    if (many) return Elements.join(type, perElement(column.type(), cells, scalar));
+                    Bytes wanted = path == null ? null : path.apply(scope);
+                    var newest =
+                            cells.stream()
+                                    .filter(cell -> wanted == null || cell.path().equals(wanted))
+                                    .max(Comparator.comparingLong(Scope.CellTimes::timestamp));
+                    return newest.isEmpty() ? null : read(newest.get(), scalar);
+                });
     }
 
-    private static Term.@Nullable Formula path(TermCompiler compiler, Expression argument, CqlType type) {
-        if (argument instanceof Expression.Field field && type instanceof CqlType.UserType user) return _ -> Numbers.ofWidth(user.names().indexOf(field.name()), 2);
+    private static Term.@Nullable Formula path(
+            TermCompiler compiler, Expression argument, CqlType type) {
+        if (argument instanceof Expression.Field field && type instanceof CqlType.UserType user)
+            return _ -> Numbers.ofWidth(user.names().indexOf(field.name()), 2);
         if (!(argument instanceof Expression.Element element)) return null;
         Term key = compiler.key(element.key(), element.of(), type);
         return scope -> OrderedBytes.of(key.type(), key.evaluate(scope));
     }
 
-    private static List<@Nullable Bytes> perElement(CqlType type, List<Scope.CellTimes> cells, Scalar scalar) {
+    private static List<@Nullable Bytes> perElement(
+            CqlType type, List<Scope.CellTimes> cells, Scalar scalar) {
         var values = new ArrayList<@Nullable Bytes>();
         for (Scope.CellTimes cell : cells) {
-            while (!type.isCollection() && values.size() < Numbers.signed(cell.path())) values.add(null);
+            while (!type.isCollection() && values.size() < Numbers.signed(cell.path()))
+                values.add(null);
             values.add(read(cell, scalar));
         }
         while (!type.isCollection() && values.size() < type.parts().size()) values.add(null);

@@ -17,16 +17,26 @@ public final class Literals {
     static Term compile(Expression.Literal literal, Slot receiver) {
         if (literal.kind() == Kind.NULL) return new Term.Constant(receiver.type(), null);
         if (!(receiver.type() instanceof Scalar type) || !accepts(type, literal.kind())) {
-            throw invalid("Invalid {} constant ({}) for \"{}\" of type {}", literal.kind(), literal.text(), receiver.name(), receiver.type());
+            throw invalid(
+                    "Invalid {} constant ({}) for \"{}\" of type {}",
+                    literal.kind(),
+                    literal.text(),
+                    receiver.name(),
+                    receiver.type());
         }
-        return new Term.Constant(type, ScalarText.parse(type, literal.kind() == Kind.HEX ? literal.text().substring(2) : literal.text()));
+        return new Term.Constant(
+                type,
+                ScalarText.parse(
+                        type,
+                        literal.kind() == Kind.HEX ? literal.text().substring(2) : literal.text()));
     }
 
     static boolean accepts(Scalar type, Kind kind) {
         boolean temporal = type == Scalar.DATE || type == Scalar.TIME || type == Scalar.TIMESTAMP;
         return switch (kind) {
             case NULL -> true;
-            case STRING -> type.isText() || temporal || type == Scalar.INET || type == Scalar.DURATION;
+            case STRING ->
+                    type.isText() || temporal || type == Scalar.INET || type == Scalar.DURATION;
             case INTEGER -> type.isNumber() || temporal || type == Scalar.DURATION;
             case FLOAT -> type.isNumber() && !type.isInteger();
             case BOOLEAN -> type == Scalar.BOOLEAN;
@@ -42,7 +52,10 @@ public final class Literals {
             case NULL -> null;
             case STRING -> Scalar.TEXT;
             case INTEGER -> {
-                int bits = literal.text().length() > 40 ? 64 : new BigInteger(literal.text()).bitLength();
+                int bits =
+                        literal.text().length() > 40
+                                ? 64
+                                : new BigInteger(literal.text()).bitLength();
                 yield bits < 32 ? Scalar.INT : bits < 64 ? Scalar.BIGINT : Scalar.VARINT;
             }
             case FLOAT -> Scalar.DOUBLE;
@@ -57,15 +70,22 @@ public final class Literals {
     public static boolean isAssignable(CqlType given, CqlType receiver) {
         if (receiver == Scalar.BLOB || given.freeze().equals(receiver.freeze())) return true;
         if (!(given instanceof Scalar)) {
-            if (given.getClass() != receiver.getClass() || given.parts().size() > receiver.parts().size()) return false;
-            if (given instanceof CqlType.UserType || given instanceof CqlType.VectorType) return false;
-            for (int i = 0; i < given.parts().size(); i++) if (!isAssignable(given.partAt(i), receiver.partAt(i))) return false;
+            if (given.getClass() != receiver.getClass()
+                    || given.parts().size() > receiver.parts().size()) return false;
+            if (given instanceof CqlType.UserType || given instanceof CqlType.VectorType)
+                return false;
+            for (int i = 0; i < given.parts().size(); i++)
+                if (!isAssignable(given.partAt(i), receiver.partAt(i))) return false;
             return true;
         }
         if (given == Scalar.ASCII) return receiver == Scalar.TEXT;
         if (given == Scalar.TIMEUUID) return receiver == Scalar.UUID;
         if (given == Scalar.INT) return receiver == Scalar.VARINT || receiver == Scalar.DATE;
-        if (given == Scalar.TIMESTAMP) return receiver == Scalar.BIGINT || receiver == Scalar.VARINT;
-        return given == Scalar.BIGINT && (receiver == Scalar.VARINT || receiver == Scalar.TIMESTAMP || receiver == Scalar.TIME);
+        if (given == Scalar.TIMESTAMP)
+            return receiver == Scalar.BIGINT || receiver == Scalar.VARINT;
+        return given == Scalar.BIGINT
+                && (receiver == Scalar.VARINT
+                        || receiver == Scalar.TIMESTAMP
+                        || receiver == Scalar.TIME);
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.cql.schema.Table;
 import io.capstan.cql.syntax.Expression;
 import java.util.List;
 import java.util.TreeMap;
+
 /// Collects the names and types of a statement's bind markers while its terms are compiled.
 public final class Markers {
     /// `column` is the one that receives the marker's value as it is, if any.
@@ -17,5 +18,7 @@ public final class Markers {
         return new Term.Bound(receiver.type(), marker.index(), receiver.name());
     }
 
-    public List<Variable> variables() { return List.copyOf(variables.values()); }
+    public List<Variable> variables() {
+        return List.copyOf(variables.values());
+    }
 }

@@ -20,6 +20,7 @@ import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.Temporals;
 import java.time.ZoneOffset;
 import static io.capstan.cql.error.CqlException.invalid;
+
 /// The arithmetic operators. Whole numbers wrap around, as in Cassandra.
 final class Operations {
     private static final MathContext PRECISION = new MathContext(10_000, RoundingMode.HALF_UP);
@@ -28,26 +29,59 @@ final class Operations {
 
     private Operations() {}
 
-    static Term compile(TermCompiler compiler, Expression.Arithmetic operation, @Nullable CqlType wanted) {
+    static Term compile(
+            TermCompiler compiler, Expression.Arithmetic operation, @Nullable CqlType wanted) {
         Term left = operand(compiler, operation.left(), wanted);
         Term right = operand(compiler, operation.right(), wanted);
-        if (left == null) left = untyped(compiler, operation, operation.left(), wanted != null ? wanted : right == null ? null : right.type(), wanted != null);
+        if (left == null)
+            left =
+                    untyped(
+                            compiler,
+                            operation,
+                            operation.left(),
+                            wanted != null ? wanted : right == null ? null : right.type(),
+                            wanted != null);
         boolean temporal = left.type() == Scalar.TIMESTAMP || left.type() == Scalar.DATE;
-        if (right == null) right = untyped(compiler, operation, operation.right(), temporal ? Scalar.DURATION : wanted != null ? wanted : left.type(), temporal || wanted != null);
+        if (right == null)
+            right =
+                    untyped(
+                            compiler,
+                            operation,
+                            operation.right(),
+                            temporal ? Scalar.DURATION : wanted != null ? wanted : left.type(),
+                            temporal || wanted != null);
         return combine(operation, left, right);
     }
 
-    private static @Nullable Term operand(TermCompiler compiler, Expression operand, @Nullable CqlType wanted) {
-        if (operand instanceof Expression.TupleLiteral(List<Expression> one) && one.size() == 1) return operand(compiler, one.getFirst(), wanted);
-        return operand instanceof Expression.Arithmetic inner ? compile(compiler, inner, wanted) : compiler.typed(operand);
+    private static @Nullable Term operand(
+            TermCompiler compiler, Expression operand, @Nullable CqlType wanted) {
+        if (operand instanceof Expression.TupleLiteral(List<Expression> one) && one.size() == 1)
+            return operand(compiler, one.getFirst(), wanted);
+        return operand instanceof Expression.Arithmetic inner
+                ? compile(compiler, inner, wanted)
+                : compiler.typed(operand);
     }
 
     /// A marker takes the type `near`. A constant does so if that is `binding` and accepts it.
-    private static Term untyped(TermCompiler compiler, Expression.Arithmetic operation, Expression operand, @Nullable CqlType near, boolean binding) {
-        boolean fits = binding && operand instanceof Expression.Literal literal && near instanceof Scalar scalar && Literals.accepts(scalar, literal.kind());
+    private static Term untyped(
+            TermCompiler compiler,
+            Expression.Arithmetic operation,
+            Expression operand,
+            @Nullable CqlType near,
+            boolean binding) {
+        boolean fits =
+                binding
+                        && operand instanceof Expression.Literal literal
+                        && near instanceof Scalar scalar
+                        && Literals.accepts(scalar, literal.kind());
         Term term = fits ? null : compiler.preferred(operand);
         if (term != null) return term;
-        if (near == null) throw invalid("Ambiguous '{}' operation with args {} and {}: use type hint to disambiguate, example '(int) ?'", operation.operator(), operation.left(), operation.right());
+        if (near == null)
+            throw invalid(
+                    "Ambiguous '{}' operation with args {} and {}: use type hint to disambiguate, example '(int) ?'",
+                    operation.operator(),
+                    operation.left(),
+                    operation.right());
         return compiler.compile(operand, operand.toString(), near);
     }
 
@@ -56,33 +90,90 @@ final class Operations {
         if (left.type() instanceof Scalar first && right.type() instanceof Scalar second) {
             if (first.isNumber() && second.isNumber()) {
                 Scalar type = resultType(first, second);
-                return binary(type, operator, left, right, (a, b) -> Numbers.of(type, apply(type, operator, Numbers.read(first, a), Numbers.read(second, b))));
+                return binary(
+                        type,
+                        operator,
+                        left,
+                        right,
+                        (a, b) ->
+                                Numbers.of(
+                                        type,
+                                        apply(
+                                                type,
+                                                operator,
+                                                Numbers.read(first, a),
+                                                Numbers.read(second, b))));
             }
-            if (first.isText() && second.isText() && operator == '+') return binary(first == second ? first : Scalar.TEXT, operator, left, right, Bytes::concat);
-            if ((first == Scalar.TIMESTAMP || first == Scalar.DATE) && second == Scalar.DURATION && (operator == '+' || operator == '-')) {
-                return binary(first, operator, left, right, (a, b) -> shift(first, a, CqlDuration.read(b), operator == '+' ? 1 : -1));
+            if (first.isText() && second.isText() && operator == '+')
+                return binary(
+                        first == second ? first : Scalar.TEXT,
+                        operator,
+                        left,
+                        right,
+                        Bytes::concat);
+            if ((first == Scalar.TIMESTAMP || first == Scalar.DATE)
+                    && second == Scalar.DURATION
+                    && (operator == '+' || operator == '-')) {
+                return binary(
+                        first,
+                        operator,
+                        left,
+                        right,
+                        (a, b) -> shift(first, a, CqlDuration.read(b), operator == '+' ? 1 : -1));
             }
         }
-        throw invalid("the '{}' operation is not supported between {} and {}", operator, operation.left(), operation.right());
+        throw invalid(
+                "the '{}' operation is not supported between {} and {}",
+                operator,
+                operation.left(),
+                operation.right());
     }
 
-    private static Term binary(Scalar type, char operator, Term left, Term right, BinaryOperator<Bytes> body) {
-        return new Term.Computed(type, scope -> {
-            Bytes first = left.evaluate(scope);
-            Bytes second = right.evaluate(scope);
-            if (first == null || second == null || (!type.isText() && (first.isEmpty() || second.isEmpty()))) return null;
-            try {
-                return body.apply(first, second);
-            } catch (ArithmeticException | DateTimeException e) {
-                Bytes details = new BodyWriter().string("system").string(String.valueOf(operator)).strings(List.of(left.type().toString(), right.type().toString())).toBytes();
-                throw new CqlException(ErrorKind.FUNCTION_FAILURE, "the operation '" + left.type() + " " + operator + " " + right.type() + "' failed: " + e.getMessage(), details);
-            }
-        });
+    private static Term binary(
+            Scalar type, char operator, Term left, Term right, BinaryOperator<Bytes> body) {
+        return new Term.Computed(
+                type,
+                scope -> {
+                    Bytes first = left.evaluate(scope);
+                    Bytes second = right.evaluate(scope);
+                    if (first == null
+                            || second == null
+                            || (!type.isText() && (first.isEmpty() || second.isEmpty())))
+                        return null;
+                    try {
+                        return body.apply(first, second);
+                    } catch (ArithmeticException | DateTimeException e) {
+                        Bytes details =
+                                new BodyWriter()
+                                        .string("system")
+                                        .string(String.valueOf(operator))
+                                        .strings(
+                                                List.of(
+                                                        left.type().toString(),
+                                                        right.type().toString()))
+                                        .toBytes();
+                        throw new CqlException(
+                                ErrorKind.FUNCTION_FAILURE,
+                                "the operation '"
+                                        + left.type()
+                                        + " "
+                                        + operator
+                                        + " "
+                                        + right.type()
+                                        + "' failed: "
+                                        + e.getMessage(),
+                                details);
+                    }
+                });
     }
 
     private static Scalar resultType(Scalar left, Scalar right) {
-        int width = Math.max(left.width() == 0 ? 16 : left.width(), right.width() == 0 ? 16 : right.width());
-        if (!left.isInteger() || !right.isInteger()) return width <= 4 ? Scalar.FLOAT : width == 8 ? Scalar.DOUBLE : Scalar.DECIMAL;
+        int width =
+                Math.max(
+                        left.width() == 0 ? 16 : left.width(),
+                        right.width() == 0 ? 16 : right.width());
+        if (!left.isInteger() || !right.isInteger())
+            return width <= 4 ? Scalar.FLOAT : width == 8 ? Scalar.DOUBLE : Scalar.DECIMAL;
         return switch (width) {
             case 1 -> Scalar.TINYINT;
             case 2 -> Scalar.SMALLINT;
@@ -94,23 +185,33 @@ final class Operations {
 
     static Number apply(Scalar type, char operator, Number left, Number right) {
         if (type == Scalar.FLOAT) return floating(operator, left.floatValue(), right.floatValue());
-        if (type == Scalar.DOUBLE) return floating(operator, left.doubleValue(), right.doubleValue());
+        if (type == Scalar.DOUBLE)
+            return floating(operator, left.doubleValue(), right.doubleValue());
         BigDecimal a = Numbers.bounded(Numbers.exact(left));
         BigDecimal b = Numbers.bounded(Numbers.exact(right));
-        if (b.signum() == 0 && (operator == '/' || operator == '%')) throw new ArithmeticException(type.width() > 0 ? "/ by zero" : "BigInteger divide by zero");
+        if (b.signum() == 0 && (operator == '/' || operator == '%'))
+            throw new ArithmeticException(
+                    type.width() > 0 ? "/ by zero" : "BigInteger divide by zero");
         return switch (operator) {
             case '+' -> a.add(b, PRECISION);
             case '-' -> a.subtract(b, PRECISION);
             case '*' -> a.multiply(b, PRECISION);
             case '%' -> a.remainder(b);
-            default -> type == Scalar.DECIMAL ? divide(a, b) : a.toBigInteger().divide(b.toBigInteger());
+            default ->
+                    type == Scalar.DECIMAL
+                            ? divide(a, b)
+                            : a.toBigInteger().divide(b.toBigInteger());
         };
     }
 
     private static BigDecimal divide(BigDecimal left, BigDecimal right) {
         int firstDigit = (left.precision() - left.scale()) - (right.precision() - right.scale());
-        int scale = Math.max(Math.max(MIN_QUOTIENT_DIGITS - firstDigit, MIN_QUOTIENT_DIGITS), Math.max(left.scale(), right.scale()));
-        return left.divide(right, Math.min(scale, MAX_QUOTIENT_SCALE), RoundingMode.HALF_UP).stripTrailingZeros();
+        int scale =
+                Math.max(
+                        Math.max(MIN_QUOTIENT_DIGITS - firstDigit, MIN_QUOTIENT_DIGITS),
+                        Math.max(left.scale(), right.scale()));
+        return left.divide(right, Math.min(scale, MAX_QUOTIENT_SCALE), RoundingMode.HALF_UP)
+                .stripTrailingZeros();
     }
 
     private static double floating(char operator, double left, double right) {
@@ -124,21 +225,35 @@ final class Operations {
     }
 
     private static Bytes shift(Scalar type, Bytes value, CqlDuration by, int sign) {
-        if (type == Scalar.DATE && by.nanos() % (Temporals.MILLIS_PER_DAY * 1_000_000) != 0) throw new ArithmeticException("The duration must have a day precision. Was: " + by);
-        if (by.nanos() % 1_000_000 != 0) throw new ArithmeticException("The duration must have a millisecond precision. Was: " + by);
+        if (type == Scalar.DATE && by.nanos() % (Temporals.MILLIS_PER_DAY * 1_000_000) != 0)
+            throw new ArithmeticException("The duration must have a day precision. Was: " + by);
+        if (by.nanos() % 1_000_000 != 0)
+            throw new ArithmeticException(
+                    "The duration must have a millisecond precision. Was: " + by);
         return Casts.ofMillis(type, plus(Casts.millis(type, value), by, sign));
     }
 
     static long plus(long millis, CqlDuration by, long times) {
         var start = Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC);
-        return start.plusMonths(times * by.months()).plusDays(times * by.days()).toInstant().toEpochMilli() + times * (by.nanos() / 1_000_000);
+        return start.plusMonths(times * by.months())
+                        .plusDays(times * by.days())
+                        .toInstant()
+                        .toEpochMilli()
+                + times * (by.nanos() / 1_000_000);
     }
 
     static Term negate(Term operand) {
-        if (!(operand.type() instanceof Scalar type) || !type.isNumber()) throw invalid("Invalid call to function system._negate, none of its type signatures match (it takes a number, not {})", operand.type());
-        return new Term.Computed(type, scope -> {
-            Bytes value = operand.evaluate(scope);
-            return value == null || value.isEmpty() ? null : Numbers.of(type, apply(type, '*', Numbers.read(type, value), -1L));
-        });
+        if (!(operand.type() instanceof Scalar type) || !type.isNumber())
+            throw invalid(
+                    "Invalid call to function system._negate, none of its type signatures match (it takes a number, not {})",
+                    operand.type());
+        return new Term.Computed(
+                type,
+                scope -> {
+                    Bytes value = operand.evaluate(scope);
+                    return value == null || value.isEmpty()
+                            ? null
+                            : Numbers.of(type, apply(type, '*', Numbers.read(type, value), -1L));
+                });
     }
 }

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
 import java.util.function.UnaryOperator;
 import static io.capstan.cql.error.CqlException.check;
-/// One signature of a function. If an argument is null or an empty number or time, so is the result.
+
+/// One signature of a function. If an argument is null or an empty number or time, so is the
+/// result.
 record Overload(List<CqlType> parameters, CqlType result, Body body) {
     /// Computes the result.
     interface Body {
@@ -16,20 +18,30 @@ record Overload(List<CqlType> parameters, CqlType result, Body body) {
     }
 
     static Overload unary(CqlType parameter, CqlType result, UnaryOperator<Bytes> body) {
-        return new Overload(List.of(parameter), result, (arguments, _) -> body.apply(arguments.getFirst()));
+        return new Overload(
+                List.of(parameter), result, (arguments, _) -> body.apply(arguments.getFirst()));
     }
 
     Term applyTo(List<Term> arguments, String name) {
-        return new Term.Computed(result, scope -> {
-            var values = new ArrayList<Bytes>();
-            for (Term argument : arguments) {
-                check(!argument.isUnset(scope), "Invalid unset value for argument in call to function {}", name);
-                Bytes value = argument.evaluate(scope);
-                boolean hasEmpty = result == Scalar.BLOB || !(parameters.get(values.size()) instanceof Scalar type) || type.isText() || type == Scalar.BLOB;
-                if (value == null || (value.isEmpty() && !hasEmpty)) return null;
-                values.add(value);
-            }
-            return body.apply(values, scope);
-        });
+        return new Term.Computed(
+                result,
+                scope -> {
+                    var values = new ArrayList<Bytes>();
+                    for (Term argument : arguments) {
+                        check(
+                                !argument.isUnset(scope),
+                                "Invalid unset value for argument in call to function {}",
+                                name);
+                        Bytes value = argument.evaluate(scope);
+                        boolean hasEmpty =
+                                result == Scalar.BLOB
+                                        || !(parameters.get(values.size()) instanceof Scalar type)
+                                        || type.isText()
+                                        || type == Scalar.BLOB;
+                        if (value == null || (value.isEmpty() && !hasEmpty)) return null;
+                        values.add(value);
+                    }
+                    return body.apply(values, scope);
+                });
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// What terms read during one execution of a statement.
 public final class Scope {
     /// The node's time and random numbers.
@@ -41,7 +42,9 @@ public final class Scope {
         this.environment = environment;
     }
 
-    public Environment environment() { return environment; }
+    public Environment environment() {
+        return environment;
+    }
 
     /// Without a row, every column is null.
     public void moveTo(@Nullable Source current, List<Aggregate> group) {
@@ -58,13 +61,23 @@ public final class Scope {
         return jsonRow;
     }
 
-    @Nullable Bytes column(Column column) { return row == null ? null : row.value(column); }
+    @Nullable Bytes column(Column column) {
+        return row == null ? null : row.value(column);
+    }
 
-    List<CellTimes> times(Column column) { return row == null ? List.of() : row.times(column); }
+    List<CellTimes> times(Column column) {
+        return row == null ? List.of() : row.times(column);
+    }
 
-    Aggregate aggregate(int index) { return aggregates.get(index); }
+    Aggregate aggregate(int index) {
+        return aggregates.get(index);
+    }
 
-    @Nullable Bytes bound(int marker) { return values.values().get(marker); }
+    @Nullable Bytes bound(int marker) {
+        return values.values().get(marker);
+    }
 
-    boolean isUnset(int marker) { return Collections.binarySearch(values.unset(), marker) >= 0; }
+    boolean isUnset(int marker) {
+        return Collections.binarySearch(values.unset(), marker) >= 0;
+    }
 }

@@ -5,6 +5,7 @@ import io.capstan.cql.type.CqlType;
 import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Validation;
 import static io.capstan.cql.error.CqlException.invalid;
+
 /// A value that is computed when its statement runs.
 public sealed interface Term {
     CqlType type();
@@ -12,20 +13,29 @@ public sealed interface Term {
     @Nullable Bytes evaluate(Scope scope);
 
     /// Only a bind marker can be unset; evaluating it is then an error.
-    default boolean isUnset(Scope scope) { return false; }
+    default boolean isUnset(Scope scope) {
+        return false;
+    }
 
     record Constant(CqlType type, @Nullable Bytes value) implements Term {
-        @Override public @Nullable Bytes evaluate(Scope scope) { return value; }
+        @Override
+        public @Nullable Bytes evaluate(Scope scope) {
+            return value;
+        }
     }
 
     record Bound(CqlType type, int marker, String name) implements Term {
-        @Override public @Nullable Bytes evaluate(Scope scope) {
+        @Override
+        public @Nullable Bytes evaluate(Scope scope) {
             if (isUnset(scope)) throw invalid("Invalid unset value for column {}", name);
             Bytes value = scope.bound(marker);
             return value == null ? null : Validation.validate(type, value);
         }
 
-        @Override public boolean isUnset(Scope scope) { return scope.isUnset(marker); }
+        @Override
+        public boolean isUnset(Scope scope) {
+            return scope.isUnset(marker);
+        }
     }
 
     /// How a [Computed] term gets its value.
@@ -34,6 +44,9 @@ public sealed interface Term {
     }
 
     record Computed(CqlType type, Formula formula) implements Term {
-        @Override public @Nullable Bytes evaluate(Scope scope) { return formula.apply(scope); }
+        @Override
+        public @Nullable Bytes evaluate(Scope scope) {
+            return formula.apply(scope);
+        }
     }
 }

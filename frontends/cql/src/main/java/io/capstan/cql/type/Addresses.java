@@ -8,9 +8,11 @@ import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
 import java.util.StringJoiner;
+
 /// Parses and prints values of the type `inet`. It never looks up a name.
 public final class Addresses {
-    private static final Pattern IPV4 = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
+    private static final Pattern IPV4 =
+            Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
     private static final Pattern GROUP = Pattern.compile("\\p{XDigit}{1,4}");
 
     private Addresses() {}
@@ -25,7 +27,9 @@ public final class Addresses {
         int zeros = 16 - head.length() - tail.length();
         if (gap < 0 ? zeros != 0 : zeros <= 0) return null;
         Bytes address = head.concat(Bytes.wrap(new byte[zeros])).concat(tail);
-        return address.longAt(0) == 0 && address.intAt(8) == 0xFFFF ? address.slice(12, 16) : address;
+        return address.longAt(0) == 0 && address.intAt(8) == 0xFFFF
+                ? address.slice(12, 16)
+                : address;
     }
 
     private static @Nullable Bytes parseIpv4(String text) {
@@ -44,7 +48,10 @@ public final class Addresses {
         if (text.isEmpty()) return Bytes.EMPTY;
         var out = new BodyWriter();
         for (String group : text.split(":", -1)) {
-            Bytes bytes = GROUP.matcher(group).matches() ? Numbers.ofWidth(Integer.parseInt(group, 16), 2) : parseIpv4(group);
+            Bytes bytes =
+                    GROUP.matcher(group).matches()
+                            ? Numbers.ofWidth(Integer.parseInt(group, 16), 2)
+                            : parseIpv4(group);
             if (bytes == null) return null;
             out.raw(bytes);
         }
@@ -54,7 +61,11 @@ public final class Addresses {
     static String text(Bytes address) {
         var in = new BodyReader(address, ErrorKind.INVALID, "inet");
         var text = new StringJoiner(address.length() == 4 ? "." : ":");
-        while (in.remaining() > 0) text.add(address.length() == 4 ? Integer.toString(in.int8()) : Integer.toHexString(in.int16()));
+        while (in.remaining() > 0)
+            text.add(
+                    address.length() == 4
+                            ? Integer.toString(in.int8())
+                            : Integer.toHexString(in.int16()));
         return text.toString();
     }
 }

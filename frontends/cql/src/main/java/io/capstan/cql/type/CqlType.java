@@ -3,40 +3,72 @@ package io.capstan.cql.type;
 import java.util.stream.Collectors;
 import java.util.List;
 import java.util.function.Predicate;
+
 /// A type of CQL. `toString` gives it as CQL writes it.
 ///
 /// A collection or user type that is not frozen is stored as a cell per element. Everything inside
 /// another type is frozen.
-public sealed interface CqlType permits Scalar, CqlType.ListType, CqlType.SetType, CqlType.MapType, CqlType.TupleType, CqlType.UserType, CqlType.VectorType {
+public sealed interface CqlType
+        permits Scalar,
+                CqlType.ListType,
+                CqlType.SetType,
+                CqlType.MapType,
+                CqlType.TupleType,
+                CqlType.UserType,
+                CqlType.VectorType {
     record ListType(CqlType element, boolean frozen) implements CqlType {
-        @Override public String toString() { return frozenIf(frozen, "list<" + element + ">"); }
-    }
-
-    record SetType(CqlType element, boolean frozen) implements CqlType {
-        @Override public String toString() { return frozenIf(frozen, "set<" + element + ">"); }
-    }
-
-    record MapType(CqlType key, CqlType value, boolean frozen) implements CqlType {
-        @Override public String toString() { return frozenIf(frozen, "map<" + key + ", " + value + ">"); }
-    }
-
-    record TupleType(List<CqlType> fields) implements CqlType {
-        @Override public String toString() {
-            return fields.stream().map(CqlType::toString).collect(Collectors.joining(", ", "frozen<tuple<", ">>"));
+        @Override
+        public String toString() {
+            return frozenIf(frozen, "list<" + element + ">");
         }
     }
 
-    record UserType(String keyspace, String name, List<String> names, List<CqlType> fields, boolean frozen) implements CqlType {
-        @Override public String toString() { return frozenIf(frozen, Identifiers.quote(name)); }
+    record SetType(CqlType element, boolean frozen) implements CqlType {
+        @Override
+        public String toString() {
+            return frozenIf(frozen, "set<" + element + ">");
+        }
+    }
+
+    record MapType(CqlType key, CqlType value, boolean frozen) implements CqlType {
+        @Override
+        public String toString() {
+            return frozenIf(frozen, "map<" + key + ", " + value + ">");
+        }
+    }
+
+    record TupleType(List<CqlType> fields) implements CqlType {
+        @Override
+        public String toString() {
+            return fields.stream()
+                    .map(CqlType::toString)
+                    .collect(Collectors.joining(", ", "frozen<tuple<", ">>"));
+        }
+    }
+
+    record UserType(
+            String keyspace, String name, List<String> names, List<CqlType> fields, boolean frozen)
+            implements CqlType {
+        @Override
+        public String toString() {
+            return frozenIf(frozen, Identifiers.quote(name));
+        }
     }
 
     record VectorType(CqlType element, int dimension) implements CqlType {
-        @Override public String toString() { return "vector<" + element + ", " + dimension + ">"; }
+        @Override
+        public String toString() {
+            return "vector<" + element + ", " + dimension + ">";
+        }
     }
 
-    private static String frozenIf(boolean frozen, String type) { return frozen ? "frozen<" + type + ">" : type; }
+    private static String frozenIf(boolean frozen, String type) {
+        return frozen ? "frozen<" + type + ">" : type;
+    }
 
-    default boolean isCollection() { return this instanceof ListType || this instanceof SetType || this instanceof MapType; }
+    default boolean isCollection() {
+        return this instanceof ListType || this instanceof SetType || this instanceof MapType;
+    }
 
     default boolean isMultiCell() {
         return switch (this) {
@@ -62,7 +94,9 @@ public sealed interface CqlType permits Scalar, CqlType.ListType, CqlType.SetTyp
     }
 
     /// The type of the element at this position of [Elements#split].
-    default CqlType partAt(int position) { return parts().get(position % parts().size()); }
+    default CqlType partAt(int position) {
+        return parts().get(position % parts().size());
+    }
 
     default CqlType withParts(List<CqlType> parts, boolean frozen) {
         return switch (this) {
@@ -76,7 +110,9 @@ public sealed interface CqlType permits Scalar, CqlType.ListType, CqlType.SetTyp
         };
     }
 
-    default CqlType freeze() { return withParts(parts().stream().map(CqlType::freeze).toList(), true); }
+    default CqlType freeze() {
+        return withParts(parts().stream().map(CqlType::freeze).toList(), true);
+    }
 
     /// Whether this type, or one inside it, passes the test.
     default boolean refersTo(Predicate<CqlType> test) {
@@ -85,8 +121,12 @@ public sealed interface CqlType permits Scalar, CqlType.ListType, CqlType.SetTyp
 
     /// How errors name a type that [#hasDuration].
     default String durationKind() {
-        return this instanceof Scalar ? "duration columns" : (isCollection() ? "collection" : Elements.kind(this)) + "s containing durations";
+        return this instanceof Scalar
+                ? "duration columns"
+                : (isCollection() ? "collection" : Elements.kind(this)) + "s containing durations";
     }
 
-    default boolean hasDuration() { return refersTo(type -> type == Scalar.DURATION); }
+    default boolean hasDuration() {
+        return refersTo(type -> type == Scalar.DURATION);
+    }
 }

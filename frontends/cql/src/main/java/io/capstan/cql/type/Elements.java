@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.TreeMap;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+
 /// Takes apart and puts together the values of collections, tuples, user types and vectors.
 ///
 /// The elements of a map are its keys and values in turn. Only fields may be null.
@@ -21,13 +22,15 @@ public final class Elements {
         var elements = new ArrayList<@Nullable Bytes>();
         if (type instanceof CqlType.VectorType vector) {
             int width = fixedWidth(vector.element());
-            for (int i = 0; i < vector.dimension(); i++) elements.add(in.raw(width > 0 ? width : (int) in.unsignedVint()));
+            for (int i = 0; i < vector.dimension(); i++)
+                elements.add(in.raw(width > 0 ? width : (int) in.unsignedVint()));
         } else if (type.isCollection()) {
             long count = value.isEmpty() ? 0 : (long) in.int32() * type.parts().size();
             check(count >= 0, "Not enough bytes to read a {}", kind(type));
             for (long i = 0; i < count; i++) elements.add(in.value());
         } else {
-            for (int i = 0; i < type.parts().size(); i++) elements.add(in.remaining() > 0 ? in.value() : null);
+            for (int i = 0; i < type.parts().size(); i++)
+                elements.add(in.remaining() > 0 ? in.value() : null);
         }
         check(in.remaining() == 0, "Unexpected extraneous bytes after {} value", kind(type));
         return elements;
@@ -61,12 +64,15 @@ public final class Elements {
 
     /// Sorts the elements of a set or map first. Of equal keys, the last value stays.
     public static Bytes joinSorted(CqlType type, List<? extends @Nullable Bytes> elements) {
-        if (!(type instanceof CqlType.SetType || type instanceof CqlType.MapType)) return join(type, elements);
+        if (!(type instanceof CqlType.SetType || type instanceof CqlType.MapType))
+            return join(type, elements);
         int step = type.parts().size();
         var positions = new TreeMap<Bytes, Integer>();
-        for (int i = 0; i < elements.size(); i += step) positions.put(OrderedBytes.of(type.partAt(0), elements.get(i)), i);
+        for (int i = 0; i < elements.size(); i += step)
+            positions.put(OrderedBytes.of(type.partAt(0), elements.get(i)), i);
         var sorted = new ArrayList<@Nullable Bytes>();
-        for (int position : positions.values()) sorted.addAll(elements.subList(position, position + step));
+        for (int position : positions.values())
+            sorted.addAll(elements.subList(position, position + step));
         return join(type, sorted);
     }
 
@@ -75,7 +81,8 @@ public final class Elements {
         List<Bytes> elements = of(type, value);
         int step = type.parts().size();
         for (int i = 0; i < elements.size(); i += step) {
-            if (OrderedBytes.compare(type.partAt(0), elements.get(i), key) == 0) return elements.get(i + step - 1);
+            if (OrderedBytes.compare(type.partAt(0), elements.get(i), key) == 0)
+                return elements.get(i + step - 1);
         }
         return null;
     }
@@ -92,8 +99,12 @@ public final class Elements {
 
     /// Drivers send a length before the four narrow or late types, although theirs never varies.
     private static int fixedWidth(CqlType type) {
-        if (type instanceof CqlType.VectorType vector) return fixedWidth(vector.element()) * vector.dimension();
-        if (type == Scalar.TINYINT || type == Scalar.SMALLINT || type == Scalar.DATE || type == Scalar.TIME) return 0;
+        if (type instanceof CqlType.VectorType vector)
+            return fixedWidth(vector.element()) * vector.dimension();
+        if (type == Scalar.TINYINT
+                || type == Scalar.SMALLINT
+                || type == Scalar.DATE
+                || type == Scalar.TIME) return 0;
         return type instanceof Scalar scalar ? scalar.width() : 0;
     }
 

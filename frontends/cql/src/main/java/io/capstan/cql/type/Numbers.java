@@ -4,16 +4,23 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import io.capstan.core.Bytes;
 import static io.capstan.cql.error.CqlException.check;
+
 /// Converts between Java's numbers and the values of CQL's numeric types.
 public final class Numbers {
     private Numbers() {}
 
-    public static Bytes ofInt(int value) { return ofWidth(value, 4); }
+    public static Bytes ofInt(int value) {
+        return ofWidth(value, 4);
+    }
 
-    public static Bytes ofBoolean(boolean value) { return ofWidth(value ? 1 : 0, 1); }
+    public static Bytes ofBoolean(boolean value) {
+        return ofWidth(value ? 1 : 0, 1);
+    }
 
     /// The lowest `width` bytes.
-    public static Bytes ofWidth(long value, int width) { return Bytes.ofLong(value).slice(8 - width, 8); }
+    public static Bytes ofWidth(long value, int width) {
+        return Bytes.ofLong(value).slice(8 - width, 8);
+    }
 
     public static Bytes ofDecimal(BigDecimal value) {
         return ofInt(value.scale()).concat(Bytes.wrap(value.unscaledValue().toByteArray()));
@@ -22,7 +29,8 @@ public final class Numbers {
     /// Narrows as Java's casts do.
     public static Bytes of(Scalar type, Number value) {
         if (type == Scalar.FLOAT) return ofInt(Float.floatToIntBits(value.floatValue()));
-        if (type == Scalar.DOUBLE) return Bytes.ofLong(Double.doubleToLongBits(value.doubleValue()));
+        if (type == Scalar.DOUBLE)
+            return Bytes.ofLong(Double.doubleToLongBits(value.doubleValue()));
         if (type == Scalar.DECIMAL) return ofDecimal(exact(value));
         if (type == Scalar.VARINT) return Bytes.wrap(whole(value).toByteArray());
         return ofWidth(type.width() == 8 ? value.longValue() : value.intValue(), type.width());
@@ -44,7 +52,8 @@ public final class Numbers {
     }
 
     public static BigDecimal decimal(Bytes value) {
-        return new BigDecimal(new BigInteger(value.slice(4, value.length()).toArray()), value.intAt(0));
+        return new BigDecimal(
+                new BigInteger(value.slice(4, value.length()).toArray()), value.intAt(0));
     }
 
     public static BigDecimal exact(Number value) {
@@ -57,14 +66,20 @@ public final class Numbers {
 
     private static BigInteger whole(Number value) {
         if (value instanceof BigInteger whole) return whole;
-        return value instanceof BigDecimal decimal ? bounded(decimal).toBigInteger() : BigInteger.valueOf(value.longValue());
+        return value instanceof BigDecimal decimal
+                ? bounded(decimal).toBigInteger()
+                : BigInteger.valueOf(value.longValue());
     }
 
     /// Arithmetic refuses larger exponents: writing out their digits would stall the node.
     private static final int MAX_SCALE = 10_000;
 
     public static BigDecimal bounded(BigDecimal value) {
-        check(Math.abs((long) value.scale()) <= MAX_SCALE, "The exponent of {} is too large to compute with; the limit is {}", value, MAX_SCALE);
+        check(
+                Math.abs((long) value.scale()) <= MAX_SCALE,
+                "The exponent of {} is too large to compute with; the limit is {}",
+                value,
+                MAX_SCALE);
         return value;
     }
 }

@@ -10,6 +10,7 @@ import io.capstan.cql.error.ErrorKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import java.util.UUID;
+
 /// Encodes values so that their bytes sort as Cassandra sorts the values. This is a stored format:
 /// clustering keys and the keys of collections' cells have it.
 ///
@@ -23,6 +24,7 @@ public final class OrderedBytes {
     private static final int EMPTY = 2;
     private static final int VALUE = 3;
     private static final long BYTE_SIGNS = 0x8080808080808080L;
+
     /// A whole decimal with up to this many zeros at its end is decoded with scale 0.
     private static final int MAX_RESTORED_ZEROS = 30;
 
@@ -30,7 +32,9 @@ public final class OrderedBytes {
     private int mask;
 
     /// A reader of concatenated encodings.
-    public OrderedBytes(Bytes encoded) { in = new BodyReader(encoded, ErrorKind.PROTOCOL, "key"); }
+    public OrderedBytes(Bytes encoded) {
+        in = new BodyReader(encoded, ErrorKind.PROTOCOL, "key");
+    }
 
     public static Bytes of(CqlType type, @Nullable Bytes value) {
         var out = new BodyWriter(32);
@@ -38,7 +42,9 @@ public final class OrderedBytes {
         return out.toBytes();
     }
 
-    public static int compare(CqlType type, Bytes left, Bytes right) { return of(type, left).compareTo(of(type, right)); }
+    public static int compare(CqlType type, Bytes left, Bytes right) {
+        return of(type, left).compareTo(of(type, right));
+    }
 
     public static void write(BodyWriter out, CqlType type, Bytes value, boolean descending) {
         int from = out.length();
@@ -71,7 +77,8 @@ public final class OrderedBytes {
                 }
                 out.int16(0);
             }
-            case TINYINT, SMALLINT, INT, BIGINT, COUNTER, TIMESTAMP -> out.int8(value.at(0) ^ 0x80).raw(value.slice(1, value.length()));
+            case TINYINT, SMALLINT, INT, BIGINT, COUNTER, TIMESTAMP ->
+                    out.int8(value.at(0) ^ 0x80).raw(value.slice(1, value.length()));
             case DATE, TIME -> out.raw(value);
             case BOOLEAN -> out.int8(value.at(0) == 0 ? 0 : 1);
             case FLOAT -> {
@@ -84,12 +91,14 @@ public final class OrderedBytes {
             }
             case UUID, TIMEUUID -> {
                 int version = Uuids.version(value);
-                out.int8(version).int64(version == 1 ? Uuids.ticks(value.longAt(0)) : value.longAt(0));
+                out.int8(version)
+                        .int64(version == 1 ? Uuids.ticks(value.longAt(0)) : value.longAt(0));
                 out.int64(value.longAt(8) ^ (type == Scalar.TIMEUUID ? BYTE_SIGNS : 0));
             }
             case VARINT -> {
                 byte[] shortest = new BigInteger(value.toArray()).toByteArray();
-                out.int16(0x8000 + (shortest[0] < 0 ? -shortest.length : shortest.length)).raw(Bytes.wrap(shortest));
+                out.int16(0x8000 + (shortest[0] < 0 ? -shortest.length : shortest.length))
+                        .raw(Bytes.wrap(shortest));
             }
             case DECIMAL -> writeDecimal(out, Numbers.decimal(value));
         }
@@ -103,7 +112,9 @@ public final class OrderedBytes {
         String digits = value.unscaledValue().abs().toString();
         int end = digits.length();
         while (digits.charAt(end - 1) == '0') end--;
-        out.int64(((long) digits.length() - value.scale()) ^ Long.MIN_VALUE).raw(Bytes.utf8(digits.substring(0, end))).int8(0);
+        out.int64(((long) digits.length() - value.scale()) ^ Long.MIN_VALUE)
+                .raw(Bytes.utf8(digits.substring(0, end)))
+                .int8(0);
         if (value.signum() < 0) out.invertFrom(from);
     }
 
@@ -116,7 +127,12 @@ public final class OrderedBytes {
         if (type instanceof Scalar scalar) return readScalar(scalar);
         var elements = new ArrayList<@Nullable Bytes>();
         for (int marker = next(); marker != END; marker = next()) {
-            elements.add(marker == NULL ? null : marker == EMPTY ? Bytes.EMPTY : readValue(type.partAt(elements.size())));
+            elements.add(
+                    marker == NULL
+                            ? null
+                            : marker == EMPTY
+                                    ? Bytes.EMPTY
+                                    : readValue(type.partAt(elements.size())));
         }
         while (!type.isCollection() && elements.size() < type.parts().size()) elements.add(null);
         return Elements.join(type, elements);
@@ -130,7 +146,8 @@ public final class OrderedBytes {
                 for (int each = next(); each != 0 || next() != 0; each = next()) out.int8(each);
                 yield out.toBytes();
             }
-            case TINYINT, SMALLINT, INT, BIGINT, COUNTER, TIMESTAMP -> Numbers.ofWidth(next(width) ^ 1L << (8 * width - 1), width);
+            case TINYINT, SMALLINT, INT, BIGINT, COUNTER, TIMESTAMP ->
+                    Numbers.ofWidth(next(width) ^ 1L << (8 * width - 1), width);
             case DATE, TIME, BOOLEAN -> Numbers.ofWidth(next(width), width);
             case FLOAT, DOUBLE -> {
                 long sign = 1L << (8 * width - 1);
@@ -159,11 +176,18 @@ public final class OrderedBytes {
         var digits = new StringBuilder();
         for (int digit = next(); digit != 0; digit = next()) digits.append((char) digit);
         mask = outerMask;
-        var value = new BigDecimal(new BigInteger((sign < 0 ? "-" : "") + digits), (int) (digits.length() - exponent));
-        return value.scale() < 0 && value.scale() >= -MAX_RESTORED_ZEROS ? value.setScale(0) : value;
+        var value =
+                new BigDecimal(
+                        new BigInteger((sign < 0 ? "-" : "") + digits),
+                        (int) (digits.length() - exponent));
+        return value.scale() < 0 && value.scale() >= -MAX_RESTORED_ZEROS
+                ? value.setScale(0)
+                : value;
     }
 
-    private int next() { return in.int8() ^ mask; }
+    private int next() {
+        return in.int8() ^ mask;
+    }
 
     private long next(int width) {
         long value = 0;

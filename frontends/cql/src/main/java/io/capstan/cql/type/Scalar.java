@@ -2,12 +2,29 @@ package io.capstan.cql.type;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import java.util.UUID;
+
 /// The types without parts, with their numbers in the native protocol.
 public enum Scalar implements CqlType {
-    ASCII(1, 0), BIGINT(2, 8), BLOB(3, 0), BOOLEAN(4, 1), COUNTER(5, 8), DECIMAL(6, 0), DOUBLE(7, 8), FLOAT(8, 4), INT(9, 4),
-    TIMESTAMP(11, 8), UUID(12, 16), TEXT(13, 0), VARINT(14, 0), TIMEUUID(15, 16), INET(16, 0), DATE(17, 4), TIME(18, 8),
-    SMALLINT(19, 2), TINYINT(20, 1), DURATION(21, 0);
+    ASCII(1, 0),
+    BIGINT(2, 8),
+    BLOB(3, 0),
+    BOOLEAN(4, 1),
+    COUNTER(5, 8),
+    DECIMAL(6, 0),
+    DOUBLE(7, 8),
+    FLOAT(8, 4),
+    INT(9, 4),
+    TIMESTAMP(11, 8),
+    UUID(12, 16),
+    TEXT(13, 0),
+    VARINT(14, 0),
+    TIMEUUID(15, 16),
+    INET(16, 0),
+    DATE(17, 4),
+    TIME(18, 8),
+    SMALLINT(19, 2),
+    TINYINT(20, 1),
+    DURATION(21, 0);
 
     private final int id;
     private final int width;
@@ -23,18 +40,34 @@ public enum Scalar implements CqlType {
         return null;
     }
 
-    public int id() { return id; }
-
-    /// The length of every value that is not empty, or 0 if it varies.
-    public int width() { return width; }
-
-    public boolean isText() { return this == TEXT || this == ASCII; }
-
-    public boolean isInteger() {
-        return this == TINYINT || this == SMALLINT || this == INT || this == BIGINT || this == COUNTER || this == VARINT;
+    public int id() {
+        return id;
     }
 
-    public boolean isNumber() { return isInteger() || this == FLOAT || this == DOUBLE || this == DECIMAL; }
+    /// The length of every value that is not empty, or 0 if it varies.
+    public int width() {
+        return width;
+    }
 
-    @Override public String toString() { return name().toLowerCase(Locale.ROOT); }
+    public boolean isText() {
+        return this == TEXT || this == ASCII;
+    }
+
+    public boolean isInteger() {
+        return this == TINYINT
+                || this == SMALLINT
+                || this == INT
+                || this == BIGINT
+                || this == COUNTER
+                || this == VARINT;
+    }
+
+    public boolean isNumber() {
+        return isInteger() || this == FLOAT || this == DOUBLE || this == DECIMAL;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 }

@@ -8,6 +8,7 @@ import java.time.LocalDate;
 import java.util.UUID;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+
 /// Converts scalars from and to text, for literals, JSON and casts.
 public final class ScalarText {
     private ScalarText() {}
@@ -15,17 +16,27 @@ public final class ScalarText {
     /// A blob is hexadecimal without `0x`. An empty text is the empty value.
     public static Bytes parse(Scalar type, String text) {
         if (text.isEmpty() && type != Scalar.DATE && type != Scalar.TIME) return Bytes.EMPTY;
-        check(!type.isNumber() || text.length() <= 2 * Validation.MAX_NUMBER_BYTES, "A number has {} digits; the limit is {}", text.length(), 2 * Validation.MAX_NUMBER_BYTES);
+        check(
+                !type.isNumber() || text.length() <= 2 * Validation.MAX_NUMBER_BYTES,
+                "A number has {} digits; the limit is {}",
+                text.length(),
+                2 * Validation.MAX_NUMBER_BYTES);
         try {
             return switch (type) {
                 case TEXT -> Bytes.utf8(text);
                 case ASCII -> {
-                    check(text.chars().allMatch(each -> each < 128), "Invalid ASCII character in string literal: {}", text);
+                    check(
+                            text.chars().allMatch(each -> each < 128),
+                            "Invalid ASCII character in string literal: {}",
+                            text);
                     yield Bytes.utf8(text);
                 }
                 case BLOB -> Bytes.wrap(HexFormat.of().parseHex(text));
                 case BOOLEAN -> {
-                    check(text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"), "Unable to make boolean from '{}'", text);
+                    check(
+                            text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"),
+                            "Unable to make boolean from '{}'",
+                            text);
                     yield Numbers.ofBoolean(text.equalsIgnoreCase("true"));
                 }
                 case TINYINT -> Numbers.ofWidth(Byte.parseByte(text), 1);
@@ -43,7 +54,8 @@ public final class ScalarText {
                 case DURATION -> CqlDuration.parse(text).toBytes();
                 case INET -> {
                     Bytes address = Addresses.parse(text);
-                    if (address == null) throw invalid("Unable to make inet address from '{}'", text);
+                    if (address == null)
+                        throw invalid("Unable to make inet address from '{}'", text);
                     yield address;
                 }
             };
@@ -56,7 +68,9 @@ public final class ScalarText {
     private static Bytes parseUuid(Scalar type, String text) {
         if (text.length() != 36) throw new IllegalArgumentException(text);
         Bytes uuid = Uuids.of(UUID.fromString(text));
-        check(type == Scalar.UUID || Uuids.version(uuid) == 1, "TimeUUID supports only version 1 UUIDs");
+        check(
+                type == Scalar.UUID || Uuids.version(uuid) == 1,
+                "TimeUUID supports only version 1 UUIDs");
         return uuid;
     }
 
@@ -75,7 +89,8 @@ public final class ScalarText {
             case TEXT, ASCII -> value.utf8();
             case BLOB -> "0x" + value.hex();
             case BOOLEAN -> Boolean.toString(value.at(0) != 0);
-            case TINYINT, SMALLINT, INT, BIGINT, COUNTER, VARINT, DECIMAL, FLOAT, DOUBLE -> Numbers.read(type, value).toString();
+            case TINYINT, SMALLINT, INT, BIGINT, COUNTER, VARINT, DECIMAL, FLOAT, DOUBLE ->
+                    Numbers.read(type, value).toString();
             case UUID, TIMEUUID -> Uuids.text(value);
             case TIMESTAMP -> Temporals.timestampText(value.longAt(0));
             case DATE -> LocalDate.ofEpochDay(Temporals.epochDay(value)).toString();

@@ -19,19 +19,36 @@ import io.capstan.cql.term.Term;
 import java.util.TreeSet;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+
 /// One relation with its terms compiled.
 ///
 /// `operands` has one term, or one for each choice of `IN`; with `isList` that one term is the list
 /// of the choices. `entryKey` is the key in `map[key] = value`.
-record Restriction(Form form, List<Column> columns, Operator operator, List<Term> operands, boolean isList, @Nullable Term entryKey) {
+record Restriction(
+        Form form,
+        List<Column> columns,
+        Operator operator,
+        List<Term> operands,
+        boolean isList,
+        @Nullable Term entryKey) {
     /// What stands on the left.
-    enum Form { COLUMN, TUPLE, TOKEN }
+    enum Form {
+        COLUMN,
+        TUPLE,
+        TOKEN
+    }
 
-    Column first() { return columns.getFirst(); }
+    Column first() {
+        return columns.getFirst();
+    }
 
-    boolean isEquality() { return operator == Operator.IN || (operator == Operator.EQ && entryKey == null); }
+    boolean isEquality() {
+        return operator == Operator.IN || (operator == Operator.EQ && entryKey == null);
+    }
 
-    boolean isContains() { return operator.isContains() || entryKey != null; }
+    boolean isContains() {
+        return operator.isContains() || entryKey != null;
+    }
 
     /// Each choice has a value for each column; that of a slice may end earlier.
     List<List<Bytes>> choices(Scope scope) {
@@ -39,19 +56,24 @@ record Restriction(Form form, List<Column> columns, Operator operator, List<Term
         for (Term operand : operands) {
             Bytes value = required(operand, scope);
             if (!isList) choices.add(components(operand.type(), value));
-            else for (Bytes each : Elements.of(operand.type(), value)) choices.add(components(operand.type().partAt(0), each));
+            else
+                for (Bytes each : Elements.of(operand.type(), value))
+                    choices.add(components(operand.type().partAt(0), each));
         }
         return choices;
     }
 
     /// The one operand of a relation other than `IN`.
-    Bytes value(Scope scope) { return required(operands.getFirst(), scope); }
+    Bytes value(Scope scope) {
+        return required(operands.getFirst(), scope);
+    }
 
     private List<Bytes> components(CqlType type, Bytes value) {
         if (form != Form.TUPLE) return List.of(value);
         var components = new ArrayList<Bytes>();
         for (Bytes each : Elements.split(type, value)) {
-            if (each == null) throw invalid("Invalid null value for column {}", columns.get(components.size()));
+            if (each == null)
+                throw invalid("Invalid null value for column {}", columns.get(components.size()));
             components.add(each);
         }
         return components;
@@ -59,11 +81,21 @@ record Restriction(Form form, List<Column> columns, Operator operator, List<Term
 
     private Bytes required(Term term, Scope scope) {
         boolean filters = !first().isKey() || isContains();
-        if (term.isUnset(scope)) throw invalid("{} unset value for column {}", filters && !isList ? "Unsupported" : "Invalid", first());
+        if (term.isUnset(scope))
+            throw invalid(
+                    "{} unset value for column {}",
+                    filters && !isList ? "Unsupported" : "Invalid",
+                    first());
         Bytes value = term.evaluate(scope);
         if (value != null) return value;
         check(form != Form.TOKEN, "Invalid null token value");
-        throw invalid(isList ? "Invalid null value for column {}" : filters ? "Unsupported null value for column {}" : "Invalid null value in condition for column {}", first());
+        throw invalid(
+                isList
+                        ? "Invalid null value for column {}"
+                        : filters
+                                ? "Unsupported null value for column {}"
+                                : "Invalid null value in condition for column {}",
+                first());
     }
 
     Predicate<Scope.Source> filter(Scope scope) {
@@ -77,21 +109,26 @@ record Restriction(Form form, List<Column> columns, Operator operator, List<Term
                 if (value == null) return false;
                 values.add(value);
             }
-            return operator.isSlice() ? operator.accepts(ascending(values).compareTo(wanted.first())) : wanted.contains(ascending(values));
+            return operator.isSlice()
+                    ? operator.accepts(ascending(values).compareTo(wanted.first()))
+                    : wanted.contains(ascending(values));
         };
     }
 
     private Bytes ascending(List<Bytes> values) {
         var out = new BodyWriter();
-        for (int i = 0; i < values.size(); i++) OrderedBytes.write(out, columns.get(i).type(), values.get(i), false);
+        for (int i = 0; i < values.size(); i++)
+            OrderedBytes.write(out, columns.get(i).type(), values.get(i), false);
         return out.toBytes();
     }
 
     private Predicate<Scope.Source> containment(Scope scope) {
         CqlType type = first().type();
         Bytes wanted = value(scope);
-        if (operator == Operator.CONTAINS) return row -> Elements.contains(type, row.value(first()), wanted);
-        if (entryKey == null) return row -> Elements.lookUp(type, row.value(first()), wanted) != null;
+        if (operator == Operator.CONTAINS)
+            return row -> Elements.contains(type, row.value(first()), wanted);
+        if (entryKey == null)
+            return row -> Elements.lookUp(type, row.value(first()), wanted) != null;
         Bytes key = key(entryKey, scope);
         return row -> {
             Bytes found = Elements.lookUp(type, row.value(first()), key);
@@ -108,21 +145,34 @@ record Restriction(Form form, List<Column> columns, Operator operator, List<Term
 
     /// Whether Cassandra would answer this relation with the index.
     boolean isServedBy(Index index) {
-        if (form == Form.TOKEN || columns.stream().noneMatch(column -> column.id() == index.column())) return false;
+        if (form == Form.TOKEN
+                || columns.stream().noneMatch(column -> column.id() == index.column()))
+            return false;
         if (form == Form.TUPLE) return operator == Operator.EQ;
         return switch (index.part()) {
-            case WHOLE, FULL -> isSingleValue() || (index.attached() && operator.isSlice() && first().type() instanceof Scalar type && !type.isText() && type != Scalar.BOOLEAN && type != Scalar.BLOB && type != Scalar.UUID);
+            case WHOLE, FULL ->
+                    isSingleValue()
+                            || (index.attached()
+                                    && operator.isSlice()
+                                    && first().type() instanceof Scalar type
+                                    && !type.isText()
+                                    && type != Scalar.BOOLEAN
+                                    && type != Scalar.BLOB
+                                    && type != Scalar.UUID);
             case VALUES -> operator == Operator.CONTAINS;
             case KEYS -> operator == Operator.CONTAINS_KEY;
             case ENTRIES -> entryKey != null;
         };
     }
 
-    boolean isSingleValue() { return operator == Operator.EQ && entryKey == null; }
+    boolean isSingleValue() {
+        return operator == Operator.EQ && entryKey == null;
+    }
 
     /// What to look up in an index that serves this relation, which is no slice.
     Bytes indexTerm(Scope scope) {
-        if (entryKey != null) return Storage.entryTerm(first().type(), key(entryKey, scope), value(scope));
+        if (entryKey != null)
+            return Storage.entryTerm(first().type(), key(entryKey, scope), value(scope));
         return Storage.term(operands.getFirst().type(), value(scope));
     }
 }

@@ -27,7 +27,9 @@ import io.capstan.cql.where.Restriction.Form;
 /// The restrictions of one statement. [#checkSelect] and [#checkModification] apply Cassandra's
 /// rules; the other methods say what to read or write.
 public final class Where {
-    public static final String NEEDS_FILTERING = "Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING";
+    public static final String NEEDS_FILTERING =
+            "Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING";
+
     /// `IN` lists that multiply to more keys are refused.
     private static final int MAX_COMBINATIONS = 65_536;
 
@@ -37,15 +39,32 @@ public final class Where {
     private final List<Restriction> onPartition;
     private final List<Restriction> onClustering;
     private final List<Restriction> onOthers;
+
     /// The part of `onClustering` that slices can express.
     private final List<Restriction> sliced = new ArrayList<>();
+
     private final boolean namesPartitions;
 
-    public Where(List<Relation> relations, TermCompiler compiler) { this(compiler.table(), relations.stream().map(relation -> Relations.compile(relation, compiler)).toList()); }
+    public Where(List<Relation> relations, TermCompiler compiler) {
+        this(
+                compiler.table(),
+                relations.stream().map(relation -> Relations.compile(relation, compiler)).toList());
+    }
 
     /// The key of an `INSERT`.
     public static Where of(Table table, Map<Column, Term> values) {
-        return new Where(table, values.entrySet().stream().map(each -> new Restriction(Form.COLUMN, List.of(each.getKey()), Operator.EQ, List.of(each.getValue()), false, null)).toList());
+        return new Where(
+                table,
+                values.entrySet().stream()
+                        .map(each ->
+                                new Restriction(
+                                        Form.COLUMN,
+                                        List.of(each.getKey()),
+                                        Operator.EQ,
+                                        List.of(each.getValue()),
+                                        false,
+                                        null))
+                        .toList());
     }
 
     private Where(Table table, List<Restriction> restrictions) {
@@ -58,7 +77,9 @@ public final class Where {
         onPartition = on(all, Column::isPartitionKey);
         onClustering = on(all, Column::isClustering);
         onOthers = on(all, column -> !column.isKey());
-        namesPartitions = onPartition.size() == table.partitionKey().size() && onPartition.stream().allMatch(Restriction::isEquality);
+        namesPartitions =
+                onPartition.size() == table.partitionKey().size()
+                        && onPartition.stream().allMatch(Restriction::isEquality);
         int next = 0;
         for (Restriction restriction : onClustering) {
             if (restriction.first().position() != next || restriction.isContains()) break;
@@ -68,40 +89,73 @@ public final class Where {
     }
 
     private static List<Restriction> on(List<Restriction> all, Predicate<Column> test) {
-        return all.stream().filter(each -> each.form() != Form.TOKEN && test.test(each.first())).sorted(Comparator.comparingInt(each -> each.first().position())).toList();
+        return all.stream()
+                .filter(each -> each.form() != Form.TOKEN && test.test(each.first()))
+                .sorted(Comparator.comparingInt(each -> each.first().position()))
+                .toList();
     }
 
     /// `verb` is INSERT, UPDATE or DELETE.
     public void checkModification(String verb, boolean onlyStatics) {
-        for (Restriction each : all) check(!each.operator().isContains(), "Cannot use {} with {}", verb, each.operator());
+        for (Restriction each : all)
+            check(!each.operator().isContains(), "Cannot use {} with {}", verb, each.operator());
         checkNothingFollowsASlice();
-        check(onToken.isEmpty(), "The token function cannot be used in WHERE clauses for {} statements", verb);
+        check(
+                onToken.isEmpty(),
+                "The token function cannot be used in WHERE clauses for {} statements",
+                verb);
         checkRestricted(table.partitionKey(), "Some partition key parts are missing: {}");
-        check(namesPartitions, "Only EQ and IN relation are supported on the partition key (unless you use the token() function) for {} statements", verb);
-        check(!onlyStatics || onClustering.isEmpty(), "Invalid restrictions on clustering columns since the {} statement modifies only static columns", verb);
+        check(
+                namesPartitions,
+                "Only EQ and IN relation are supported on the partition key (unless you use the token() function) for {} statements",
+                verb);
+        check(
+                !onlyStatics || onClustering.isEmpty(),
+                "Invalid restrictions on clustering columns since the {} statement modifies only static columns",
+                verb);
         if (verb.equals("DELETE")) {
             checkNoGap();
         } else {
-            check(onClustering.stream().allMatch(Restriction::isEquality), "Slice restrictions are not supported on the clustering columns in {} statements", verb);
-            if (!onlyStatics) checkRestricted(table.clustering(), "Some clustering keys are missing: {}");
+            check(
+                    onClustering.stream().allMatch(Restriction::isEquality),
+                    "Slice restrictions are not supported on the clustering columns in {} statements",
+                    verb);
+            if (!onlyStatics)
+                checkRestricted(table.clustering(), "Some clustering keys are missing: {}");
         }
-        check(onOthers.isEmpty(), "Non PRIMARY KEY columns found in where clause: {} ", Relations.names(onOthers.stream().map(Restriction::first).distinct().sorted(Comparator.comparing(table.columns()::indexOf)).toList()));
+        check(
+                onOthers.isEmpty(),
+                "Non PRIMARY KEY columns found in where clause: {} ",
+                Relations.names(
+                        onOthers.stream()
+                                .map(Restriction::first)
+                                .distinct()
+                                .sorted(Comparator.comparing(table.columns()::indexOf))
+                                .toList()));
     }
 
     /// Returns whether Cassandra would use an index.
     public boolean checkSelect(boolean allowFiltering, boolean onlyStatics) {
         boolean hasIndex = all.stream().anyMatch(this::isIndexed);
         boolean unaided = !allowFiltering && !hasIndex;
-        if (!allowFiltering && onClustering.stream().noneMatch(this::isIndexed)) checkNothingFollowsASlice();
+        if (!allowFiltering && onClustering.stream().noneMatch(this::isIndexed))
+            checkNothingFollowsASlice();
         check(!unaided || namesPartitions || onPartition.isEmpty(), NEEDS_FILTERING);
-        check(!onlyStatics || onClustering.isEmpty(), "Cannot restrict clustering columns when selecting only static columns");
+        check(
+                !onlyStatics || onClustering.isEmpty(),
+                "Cannot restrict clustering columns when selecting only static columns");
         if (unaided) {
-            check(onClustering.stream().noneMatch(Restriction::isContains), "Clustering columns can only be restricted with CONTAINS with a secondary index or filtering");
+            check(
+                    onClustering.stream().noneMatch(Restriction::isContains),
+                    "Clustering columns can only be restricted with CONTAINS with a secondary index or filtering");
             checkNoGap();
             check(onOthers.isEmpty(), NEEDS_FILTERING);
         }
-        boolean usesIndex = hasIndex && (!namesPartitions || filtersClustering() || !onOthers.isEmpty());
-        check(!usesIndex || !hasInOnPartition() || !namesPartitions, "Select on indexed columns and with IN clause for the PRIMARY KEY are not supported");
+        boolean usesIndex =
+                hasIndex && (!namesPartitions || filtersClustering() || !onOthers.isEmpty());
+        check(
+                !usesIndex || !hasInOnPartition() || !namesPartitions,
+                "Select on indexed columns and with IN clause for the PRIMARY KEY are not supported");
         return usesIndex;
     }
 
@@ -111,73 +165,139 @@ public final class Where {
         var left = new ArrayList<>(onOthers);
         if (!namesPartitions) left.addAll(onPartition);
         if (!namesPartitions || filtersClustering()) left.addAll(onClustering);
-        boolean oneIndex = left.size() == 1 && left.getFirst().columns().size() == 1 && isIndexed(left.getFirst());
-        check(oneIndex || left.stream().allMatch(each -> table.indexes().stream().anyMatch(index -> index.attached() && each.isServedBy(index))), NEEDS_FILTERING);
+        boolean oneIndex =
+                left.size() == 1
+                        && left.getFirst().columns().size() == 1
+                        && isIndexed(left.getFirst());
+        check(
+                oneIndex
+                        || left.stream()
+                                .allMatch(each ->
+                                        table.indexes().stream()
+                                                .anyMatch(index ->
+                                                        index.attached()
+                                                                && each.isServedBy(index))),
+                NEEDS_FILTERING);
     }
 
-    private boolean isIndexed(Restriction restriction) { return table.indexes().stream().anyMatch(restriction::isServedBy); }
+    private boolean isIndexed(Restriction restriction) {
+        return table.indexes().stream().anyMatch(restriction::isServedBy);
+    }
 
-    private boolean filtersClustering() { return sliced.size() < onClustering.size(); }
+    private boolean filtersClustering() {
+        return sliced.size() < onClustering.size();
+    }
 
     private void checkNothingFollowsASlice() {
         Restriction last = null;
         for (Restriction added : all) {
             if (!added.first().isClustering()) continue;
-            int order = last == null ? 0 : Integer.compare(added.first().position(), last.first().position());
+            int order =
+                    last == null
+                            ? 0
+                            : Integer.compare(added.first().position(), last.first().position());
             if (last != null) {
-                check(order <= 0 || !last.operator().isSlice(), "Clustering column \"{}\" cannot be restricted (preceding column \"{}\" is restricted by a non-EQ relation)", added.first(), last.first());
-                check(order >= 0 || !added.operator().isSlice(), "PRIMARY KEY column \"{}\" cannot be restricted (preceding column \"{}\" is restricted by a non-EQ relation)", last.first(), added.first());
+                check(
+                        order <= 0 || !last.operator().isSlice(),
+                        "Clustering column \"{}\" cannot be restricted (preceding column \"{}\" is restricted by a non-EQ relation)",
+                        added.first(),
+                        last.first());
+                check(
+                        order >= 0 || !added.operator().isSlice(),
+                        "PRIMARY KEY column \"{}\" cannot be restricted (preceding column \"{}\" is restricted by a non-EQ relation)",
+                        last.first(),
+                        added.first());
             }
             if (order >= 0) last = added;
         }
     }
 
     private void checkNoGap() {
-        List<Column> restricted = onClustering.stream().flatMap(each -> each.columns().stream()).distinct().toList();
+        List<Column> restricted =
+                onClustering.stream().flatMap(each -> each.columns().stream()).distinct().toList();
         for (int i = 0; i < restricted.size(); i++) {
-            check(restricted.get(i).position() == i, "PRIMARY KEY column \"{}\" cannot be restricted as preceding column \"{}\" is not restricted", restricted.get(i), table.clustering().get(i));
+            check(
+                    restricted.get(i).position() == i,
+                    "PRIMARY KEY column \"{}\" cannot be restricted as preceding column \"{}\" is not restricted",
+                    restricted.get(i),
+                    table.clustering().get(i));
         }
     }
 
     private void checkRestricted(List<Column> columns, String message) {
-        List<Column> missing = columns.stream().filter(column -> all.stream().noneMatch(each -> each.columns().contains(column))).toList();
+        List<Column> missing =
+                columns.stream()
+                        .filter(column ->
+                                all.stream().noneMatch(each -> each.columns().contains(column)))
+                        .toList();
         check(missing.isEmpty(), message, Relations.names(missing));
     }
 
     /// If not, a `SELECT` scans a range of tokens.
-    public boolean namesPartitions() { return namesPartitions; }
+    public boolean namesPartitions() {
+        return namesPartitions;
+    }
 
-    public boolean restrictsToken() { return !onToken.isEmpty(); }
+    public boolean restrictsToken() {
+        return !onToken.isEmpty();
+    }
 
-    public boolean restrictsClustering() { return !onClustering.isEmpty(); }
+    public boolean restrictsClustering() {
+        return !onClustering.isEmpty();
+    }
 
     /// Whether it restricts clustering or regular columns.
-    public boolean restrictsRows() { return restrictsClustering() || onOthers.stream().anyMatch(each -> each.first().isRegular()); }
+    public boolean restrictsRows() {
+        return restrictsClustering()
+                || onOthers.stream().anyMatch(each -> each.first().isRegular());
+    }
 
     /// Whether every clustering column has its values listed.
-    public boolean namesRows() { return sliced.stream().filter(Restriction::isEquality).mapToInt(each -> each.columns().size()).sum() == table.clustering().size(); }
+    public boolean namesRows() {
+        return sliced.stream()
+                        .filter(Restriction::isEquality)
+                        .mapToInt(each -> each.columns().size())
+                        .sum()
+                == table.clustering().size();
+    }
 
-    public boolean hasInOnPartition() { return onPartition.stream().anyMatch(each -> each.operator() == Operator.IN); }
+    public boolean hasInOnPartition() {
+        return onPartition.stream().anyMatch(each -> each.operator() == Operator.IN);
+    }
 
-    public boolean hasInOnClustering() { return onClustering.stream().anyMatch(each -> each.operator() == Operator.IN); }
+    public boolean hasInOnClustering() {
+        return onClustering.stream().anyMatch(each -> each.operator() == Operator.IN);
+    }
 
-    public boolean fixes(Column column) { return all.stream().anyMatch(each -> each.form() != Form.TOKEN && each.isSingleValue() && each.columns().contains(column)); }
+    public boolean fixes(Column column) {
+        return all.stream()
+                .anyMatch(each ->
+                        each.form() != Form.TOKEN
+                                && each.isSingleValue()
+                                && each.columns().contains(column));
+    }
 
     /// The markers from which a driver can compute the partition key; none if it cannot.
     public List<Integer> routingMarkers() {
         var markers = new ArrayList<Integer>();
-        for (Restriction each : onPartition) if (each.isSingleValue() && each.operands().getFirst() instanceof Term.Bound bound) markers.add(bound.marker());
+        for (Restriction each : onPartition)
+            if (each.isSingleValue() && each.operands().getFirst() instanceof Term.Bound bound)
+                markers.add(bound.marker());
         return markers.size() == table.partitionKey().size() ? markers : List.of();
     }
 
     /// In the order of their values, without repetitions.
     public List<Bytes> partitionKeys(Scope scope) {
-        if (onPartition.size() == 1 && onToken.isEmpty() && onPartition.getFirst().isSingleValue()) return List.of(partitionKey(List.of(onPartition.getFirst().value(scope))));
+        if (onPartition.size() == 1 && onToken.isEmpty() && onPartition.getFirst().isSingleValue())
+            return List.of(partitionKey(List.of(onPartition.getFirst().value(scope))));
         var keys = new TreeMap<Bytes, Bytes>();
-        for (List<Bytes> values : combinations(onPartition, scope)) keys.put(Keys.clustering(table.partitionKey(), values), partitionKey(values));
+        for (List<Bytes> values : combinations(onPartition, scope))
+            keys.put(Keys.clustering(table.partitionKey(), values), partitionKey(values));
         for (Restriction bound : onToken) {
             long token = bound.value(scope).longAt(0);
-            keys.values().removeIf(key -> !bound.operator().accepts(Long.compare(Keys.token(key), token)));
+            keys.values()
+                    .removeIf(
+                            key -> !bound.operator().accepts(Long.compare(Keys.token(key), token)));
         }
         return List.copyOf(keys.values());
     }
@@ -193,7 +313,10 @@ public final class Where {
         for (Restriction equality : equalities) {
             if (combinations.isEmpty()) break;
             List<List<Bytes>> choices = equality.choices(scope);
-            check((long) combinations.size() * choices.size() <= MAX_COMBINATIONS, "The IN restrictions name more than {} keys", MAX_COMBINATIONS);
+            check(
+                    (long) combinations.size() * choices.size() <= MAX_COMBINATIONS,
+                    "The IN restrictions name more than {} keys",
+                    MAX_COMBINATIONS);
             var longer = new ArrayList<List<Bytes>>();
             for (List<Bytes> head : combinations) {
                 for (List<Bytes> choice : choices) {
@@ -207,10 +330,13 @@ public final class Where {
         return combinations;
     }
 
-    public List<Slice> slices(Scope scope) { return Slices.of(table, sliced, scope); }
+    public List<Slice> slices(Scope scope) {
+        return Slices.of(table, sliced, scope);
+    }
 
     /// What to scan if the partitions are not named; null if the range of tokens is empty.
-    public @Nullable RowQuery scan(StoredTable stored, Scope scope, RowQuery.@Nullable Position after) {
+    public @Nullable RowQuery scan(
+            StoredTable stored, Scope scope, RowQuery.@Nullable Position after) {
         long first = Long.MIN_VALUE;
         long last = Long.MAX_VALUE;
         for (Restriction bound : onToken) {
@@ -219,16 +345,20 @@ public final class Where {
             long token = value.longAt(0);
             Operator operator = bound.operator();
             if (operator == Operator.GT && token == Long.MAX_VALUE) return null;
-            if (operator == Operator.EQ || operator.isLowerBound()) first = operator == Operator.GT ? token + 1 : token;
+            if (operator == Operator.EQ || operator.isLowerBound())
+                first = operator == Operator.GT ? token + 1 : token;
             // As an upper bound, the least token stands for the end of the ring.
-            if (!operator.isLowerBound() && token != Long.MIN_VALUE) last = operator == Operator.LT ? token - 1 : token;
+            if (!operator.isLowerBound() && token != Long.MIN_VALUE)
+                last = operator == Operator.LT ? token - 1 : token;
         }
         if (first > last) return null;
         var range = new RowQuery.Tokens(stored, first, last, after);
         for (Restriction restriction : all) {
             if (restriction.form() != Form.COLUMN || restriction.operator().isSlice()) continue;
             for (Index index : table.indexes()) {
-                if (index.built() && restriction.isServedBy(index)) return new RowQuery.Indexed(range, Storage.of(table, index), restriction.indexTerm(scope));
+                if (index.built() && restriction.isServedBy(index))
+                    return new RowQuery.Indexed(
+                            range, Storage.of(table, index), restriction.indexTerm(scope));
             }
         }
         return range;
