@@ -1,6 +1,7 @@
 package io.capstan.server;
 
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.cql.CqlGateway;
 import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
 

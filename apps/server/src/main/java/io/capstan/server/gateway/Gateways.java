@@ -1,5 +1,6 @@
 package io.capstan.server.gateway;
 
+import io.capstan.cql.CqlGateway;
 import io.capstan.dynamo.DynamoGateway;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;

@@ -1,5 +1,6 @@
 package io.capstan.cql.catalog;
 
+import java.util.Objects;
 import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import java.util.Collections;
@@ -143,8 +144,9 @@ public final class SchemaFollower {
                                                             Result.ProgramOutput(Bytes output))) {
                                                 failed.accept(outcome);
                                             } else if (output.isEmpty()
-                                                    || output.startsWith(snapshot.summary())
-                                                            && isLoaded()) {
+                                                    || (isLoaded()
+                                                            && output.startsWith(
+                                                                    snapshot.summary()))) {
                                                 announce();
                                                 done.run();
                                             } else if (asked != generation) {
@@ -180,7 +182,7 @@ public final class SchemaFollower {
                     .forEach((name, stored) ->
                             keyspaces.put(
                                     name.utf8(),
-                                    stored.equals(encoded.get(name))
+                                    Objects.equals(stored, encoded.get(name))
                                             ? schema.require(name.utf8())
                                             : KeyspaceCodec.decode(stored)));
             encoded = next.keyspaces();

@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.function.BiConsumer;
-import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.core.request.Condition;
@@ -276,7 +275,7 @@ public final class SchemaWriter {
         return new CqlException(
                 ErrorKind.UNAVAILABLE,
                 "The schema was not changed: " + reason,
-                new BodyWriter().int16(Level.QUORUM.ordinal()).int32(1).int32(0).toBytes());
+                StoreErrors.counts(Level.QUORUM, 1, 0).toBytes());
     }
 
     private void awaitAgreement(long version, Runnable then) {

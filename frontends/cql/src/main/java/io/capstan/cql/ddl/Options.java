@@ -141,8 +141,7 @@ final class Options {
         return value;
     }
 
-    private static Map<String, String> complete(
-            TableOption option, TreeMap<String, String> entries) {
+    private static Map<String, String> complete(TableOption option, Map<String, String> entries) {
         if (option == TableOption.CACHING) {
             entries.putIfAbsent("keys", "NONE");
             entries.putIfAbsent("rows_per_partition", "NONE");

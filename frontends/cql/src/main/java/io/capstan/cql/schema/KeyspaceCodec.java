@@ -26,6 +26,8 @@ import io.capstan.cql.type.CqlType.*;
 /// only its name is.
 public final class KeyspaceCodec {
     private static final int FORMAT_VERSION = 1;
+    private static final List<Column.Role> ROLES = List.of(Column.Role.values());
+    private static final List<Index.Part> PARTS = List.of(Index.Part.values());
     private static final int LIST = 0x20;
     private static final int MAP = 0x21;
     private static final int SET = 0x22;
@@ -79,7 +81,7 @@ public final class KeyspaceCodec {
                     column -> {
                         out.int32(column.id()).string(column.name());
                         writeType(out, column.type());
-                        out.int8(column.role().ordinal())
+                        out.int8(ROLES.indexOf(column.role()))
                                 .int32(column.position())
                                 .int8(column.descending() ? 1 : 0);
                     });
@@ -91,7 +93,7 @@ public final class KeyspaceCodec {
                         out.raw(index.id())
                                 .string(index.name())
                                 .int32(index.column())
-                                .int8(index.part().ordinal())
+                                .int8(PARTS.indexOf(index.part()))
                                 .string(index.attachedAs())
                                 .int8(index.built() ? 1 : 0));
         writeAll(
@@ -175,12 +177,7 @@ public final class KeyspaceCodec {
 
     private Column column() {
         return new Column(
-                in.int32(),
-                in.string(),
-                type(),
-                Column.Role.values()[in.int8()],
-                in.int32(),
-                in.int8() == 1);
+                in.int32(), in.string(), type(), ROLES.get(in.int8()), in.int32(), in.int8() == 1);
     }
 
     private Index index() {
@@ -188,7 +185,7 @@ public final class KeyspaceCodec {
                 in.raw(4),
                 in.string(),
                 in.int32(),
-                Index.Part.values()[in.int8()],
+                PARTS.get(in.int8()),
                 in.string(),
                 in.int8() == 1);
     }

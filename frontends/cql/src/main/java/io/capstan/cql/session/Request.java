@@ -44,6 +44,8 @@ import io.capstan.serving.GatewayNode.Ending;
 final class Request implements Execution {
     private static final Options NO_OPTIONS =
             new Options(Level.ONE, Values.NONE, 0, null, Level.SERIAL, null, false);
+    private static final List<Statement.BatchKind> BATCH_KINDS =
+            List.of(Statement.BatchKind.values());
     private static final long NOT_WRITING = -1;
 
     private final CqlSession session;
@@ -93,7 +95,7 @@ final class Request implements Execution {
 
     void batch(BodyReader in) {
         int kind = in.int8();
-        if (kind >= Statement.BatchKind.values().length)
+        if (kind >= BATCH_KINDS.size())
             throw CqlException.protocol("Invalid BATCH message type {}", kind);
         var statements = new ArrayList<ModificationPlan>();
         var values = new ArrayList<Values>();
@@ -119,7 +121,7 @@ final class Request implements Execution {
             statements.add(plan);
         }
         options = Parameters.read(in).options();
-        run(new BatchPlan(Statement.BatchKind.values()[kind], statements, null, values));
+        run(new BatchPlan(BATCH_KINDS.get(kind), statements, null, values));
     }
 
     private Compiled compile(String text) {

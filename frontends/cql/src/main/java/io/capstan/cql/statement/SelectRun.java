@@ -18,7 +18,6 @@ import io.capstan.cql.row.RowValues;
 import io.capstan.cql.store.RowVisitor;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.store.Slice;
-import java.util.stream.Stream;
 import io.capstan.cql.term.Term;
 import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
@@ -104,7 +103,7 @@ final class SelectRun implements RowVisitor {
         List<RowQuery> queries =
                 plan.where.namesPartitions()
                         ? partitions()
-                        : Stream.ofNullable(plan.where.scan(plan.stored, scope, last)).toList();
+                        : plan.where.scan(plan.stored, scope, last);
         check(
                 !level.isSerial()
                         || plan.table.isSystem()

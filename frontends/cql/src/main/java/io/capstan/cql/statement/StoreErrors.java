@@ -1,5 +1,6 @@
 package io.capstan.cql.statement;
 
+import java.util.List;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
@@ -11,6 +12,14 @@ import static io.capstan.cql.error.CqlException.invalid;
 public final class StoreErrors {
     private StoreErrors() {}
 
+    /// How the details of these errors begin.
+    public static BodyWriter counts(Level level, int first, int second) {
+        return new BodyWriter()
+                .int16(List.of(Level.values()).indexOf(level))
+                .int32(first)
+                .int32(second);
+    }
+
     public static void requireDone(StoreOutcome outcome) {
         switch (outcome) {
             case StoreOutcome.Done _ -> {}
@@ -18,11 +27,7 @@ public final class StoreErrors {
                     throw new CqlException(
                             ErrorKind.UNAVAILABLE,
                             "Cannot achieve consistency level " + level,
-                            new BodyWriter()
-                                    .int16(level.ordinal())
-                                    .int32(required)
-                                    .int32(alive)
-                                    .toBytes());
+                            counts(level, required, alive).toBytes());
             case StoreOutcome.Timeout timeout -> throw timedOut(timeout);
             case StoreOutcome.Overloaded(String message) ->
                     throw new CqlException(ErrorKind.OVERLOADED, message);
@@ -36,11 +41,7 @@ public final class StoreErrors {
     }
 
     public static CqlException timedOut(StoreOutcome.Timeout timeout) {
-        var details =
-                new BodyWriter()
-                        .int16(timeout.level().ordinal())
-                        .int32(timeout.received())
-                        .int32(timeout.required());
+        var details = counts(timeout.level(), timeout.received(), timeout.required());
         if (timeout.step() == StoreOutcome.Step.READ)
             return new CqlException(
                     ErrorKind.READ_TIMEOUT,

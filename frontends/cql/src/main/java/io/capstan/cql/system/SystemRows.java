@@ -1,5 +1,6 @@
 package io.capstan.cql.system;
 
+import java.util.NavigableMap;
 import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.serving.cluster.ClusterNode;
@@ -61,7 +62,7 @@ public final class SystemRows implements Execution.Reader {
             RowVisitor visitor,
             Consumer<StoreOutcome> done) {
         var partitions =
-                new TreeMap<Bytes, TreeMap<Bytes, LiveRow>>(
+                new TreeMap<Bytes, NavigableMap<Bytes, LiveRow>>(
                         Comparator.comparingLong(Keys::token)
                                 .thenComparing(Comparator.naturalOrder()));
         for (SystemRow row :
@@ -77,7 +78,7 @@ public final class SystemRows implements Execution.Reader {
     }
 
     private static void show(
-            SortedMap<Bytes, TreeMap<Bytes, LiveRow>> partitions,
+            SortedMap<Bytes, NavigableMap<Bytes, LiveRow>> partitions,
             boolean reversed,
             RowVisitor visitor) {
         for (var partition : partitions.entrySet()) {
@@ -95,8 +96,9 @@ public final class SystemRows implements Execution.Reader {
         if (query instanceof RowQuery.Partition one) {
             if (!one.partitionKey().equals(key)
                     || (one.after() != null
-                            && clustering.compareTo(one.after()) * (one.reversed() ? -1 : 1) <= 0))
-                return false;
+                            && (one.reversed()
+                                    ? clustering.compareTo(one.after()) >= 0
+                                    : clustering.compareTo(one.after()) <= 0))) return false;
             return one.slices().stream()
                     .anyMatch(slice ->
                             slice.from().compareTo(clustering) <= 0

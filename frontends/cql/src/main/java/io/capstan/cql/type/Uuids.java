@@ -26,7 +26,7 @@ public final class Uuids {
 
     /// Version 4, from random bits.
     public static Bytes random(long high, long low) {
-        return of(high & ~0xF000L | 0x4000, low >>> 2 | Long.MIN_VALUE);
+        return of((high & ~0xF000L) | 0x4000, (low >>> 2) | Long.MIN_VALUE);
     }
 
     public static Bytes atMicros(long micros, long random) {

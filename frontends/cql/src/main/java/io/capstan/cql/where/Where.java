@@ -130,7 +130,7 @@ public final class Where {
                         onOthers.stream()
                                 .map(Restriction::first)
                                 .distinct()
-                                .sorted(Comparator.comparing(table.columns()::indexOf))
+                                .sorted(Comparator.comparingInt(table.columns()::indexOf))
                                 .toList()));
     }
 
@@ -334,9 +334,8 @@ public final class Where {
         return Slices.of(table, sliced, scope);
     }
 
-    /// What to scan if the partitions are not named; null if the range of tokens is empty.
-    public @Nullable RowQuery scan(
-            StoredTable stored, Scope scope, RowQuery.@Nullable Position after) {
+    /// What to scan if the partitions are not named; nothing if the range of tokens is empty.
+    public List<RowQuery> scan(StoredTable stored, Scope scope, RowQuery.@Nullable Position after) {
         long first = Long.MIN_VALUE;
         long last = Long.MAX_VALUE;
         for (Restriction bound : onToken) {
@@ -344,24 +343,25 @@ public final class Where {
             check(!value.isEmpty(), "Invalid empty value for the partition key token");
             long token = value.longAt(0);
             Operator operator = bound.operator();
-            if (operator == Operator.GT && token == Long.MAX_VALUE) return null;
+            if (operator == Operator.GT && token == Long.MAX_VALUE) return List.of();
             if (operator == Operator.EQ || operator.isLowerBound())
                 first = operator == Operator.GT ? token + 1 : token;
             // As an upper bound, the least token stands for the end of the ring.
             if (!operator.isLowerBound() && token != Long.MIN_VALUE)
                 last = operator == Operator.LT ? token - 1 : token;
         }
-        if (first > last) return null;
+        if (first > last) return List.of();
         var range = new RowQuery.Tokens(stored, first, last, after);
         for (Restriction restriction : all) {
             if (restriction.form() != Form.COLUMN || restriction.operator().isSlice()) continue;
             for (Index index : table.indexes()) {
                 if (index.built() && restriction.isServedBy(index))
-                    return new RowQuery.Indexed(
-                            range, Storage.of(table, index), restriction.indexTerm(scope));
+                    return List.of(
+                            new RowQuery.Indexed(
+                                    range, Storage.of(table, index), restriction.indexTerm(scope)));
             }
         }
-        return range;
+        return List.of(range);
     }
 
     /// What a row must pass, besides being among those that were read.
