@@ -4,10 +4,15 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.dynamo.expression.ItemCondition;
+import io.capstan.dynamo.expression.Operand;
+import io.capstan.dynamo.expression.Path;
+import io.capstan.dynamo.expression.Update;
 import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.Item;
+import io.capstan.dynamo.value.Value;
 import io.capstan.dynamo.value.ValueCodec;
 import java.util.List;
 
@@ -45,6 +50,10 @@ public final class WriteProgram {
 
     private static WriteResult result(Slot slot, Bytes rowKey, ItemWrite write, Images images) {
         Item before = slot.itemToChange(rowKey);
+        Item read = before == null ? Item.EMPTY : before;
+        for (ItemCondition.Comparison comparison : write.condition().comparisons())
+            comparison.operands().forEach(each -> pay(slot, each, read));
+        for (Update.Action action : write.update().actions()) pay(slot, action.operand(), read);
         if (!write.isAllowed(before))
             return new WriteResult.ConditionFailed(images.failed() ? before : null);
         Item after;
@@ -61,6 +70,25 @@ public final class WriteProgram {
                 change.units(),
                 slot.hasQueued(),
                 slot.collectionBytes(rowKey));
+    }
+
+    /// Pays a step for each kilobyte that evaluating the operand touches, and returns the most
+    /// bytes of its value. A short expression can name a large value many times.
+    private static long pay(Slot slot, Operand operand, Item item) {
+        long bytes =
+                switch (operand) {
+                    case Operand.Size size -> pay(slot, size.of(), item);
+                    case Operand.IfNotExists call ->
+                            pay(slot, call.path(), item) + pay(slot, call.otherwise(), item);
+                    case Operand.ListAppend call ->
+                            pay(slot, call.head(), item) + pay(slot, call.tail(), item);
+                    case Operand.Arithmetic sum ->
+                            pay(slot, sum.left(), item) + pay(slot, sum.right(), item);
+                    case Path _, Operand.Constant _ ->
+                            operand.evaluate(item) instanceof Value value ? value.size() : 0;
+                };
+        slot.rows.spend(bytes >> 10);
+        return bytes;
     }
 
     /// Numbers the changes that transactions made to these items of the slot; without keys, to

@@ -1,0 +1,148 @@
+package io.capstan.dynamo.program;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.program.RowsInMemory;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.dynamo.expression.ConditionParser;
+import io.capstan.dynamo.expression.Placeholders;
+import io.capstan.dynamo.expression.UpdateParser;
+import io.capstan.dynamo.table.ChangeStream;
+import io.capstan.dynamo.table.KeySchema;
+import io.capstan.dynamo.table.RowKeys;
+import io.capstan.dynamo.table.SecondaryIndex;
+import io.capstan.dynamo.table.Slots;
+import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.table.WriteRules;
+import io.capstan.dynamo.value.Item;
+import io.capstan.dynamo.value.Value;
+import io.capstan.dynamo.value.ValueJson;
+import io.capstan.dynamo.value.ValueType;
+import io.capstan.serving.json.Json;
+import io.capstan.serving.json.library.JsonText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Fixes the calls of all programs, their outputs, and the rows that they leave. Replicas replay
+/// old calls, so these bytes never change.
+class StoredBytesTest {
+    private static final KeySchema.Attribute P = new KeySchema.Attribute("p", ValueType.S);
+    private static final KeySchema.Attribute N = new KeySchema.Attribute("n", ValueType.N);
+    private static final SecondaryIndex LOCAL =
+            new SecondaryIndex(
+                    1,
+                    "local",
+                    false,
+                    new KeySchema(List.of(P), List.of(N)),
+                    SecondaryIndex.ProjectionType.KEYS_ONLY,
+                    List.of());
+    private static final SecondaryIndex GLOBAL =
+            new SecondaryIndex(
+                    2,
+                    "global",
+                    true,
+                    new KeySchema(List.of(N), List.of()),
+                    SecondaryIndex.ProjectionType.INCLUDE,
+                    List.of("l"));
+    private static final ChangeStream STREAM =
+            new ChangeStream(5, ChangeStream.ViewType.NEW_AND_OLD_IMAGES, 0);
+    private static final WriteRules RULES =
+            new WriteRules(
+                    7,
+                    WriteRules.FIRST_REVISION,
+                    new Slots(0),
+                    new KeySchema(List.of(P), List.of(new KeySchema.Attribute("s", ValueType.B))),
+                    List.of(LOCAL, GLOBAL),
+                    STREAM,
+                    "n");
+    private static final Bytes SLOT = RULES.slots().prefix(0);
+    private static final Item ITEM =
+            ValueJson.item(
+                    JsonText.parse(
+                            """
+                            {"p": {"S": "a"}, "s": {"B": "AAE="}, "n": {"N": "2000.5"}, "m": {"M": {"t": {"BOOL": true}}},
+                             "l": {"L": [{"NULL": true}, {"SS": ["x"]}, {"NS": ["-1"]}, {"BS": ["AA=="]}]}}\
+                            """));
+
+    private final RowsInMemory shard =
+            new RowsInMemory(DynamoPrograms.register(ShardPrograms.BUILT_IN), 1_000_000);
+    private final List<String> lines = new ArrayList<>();
+
+    @Test
+    void callsOutputsAndRowsKeepTheirBytes() throws IOException {
+        Bytes row = RowKeys.item(RULES, ITEM);
+        run(RulePrograms.install(RULES, SLOT));
+        run(
+                WriteProgram.call(
+                        RULES,
+                        row,
+                        ItemWrite.unconditional(ItemWrite.Kind.PUT, ITEM),
+                        WriteProgram.Images.NONE));
+        run(WriteProgram.call(RULES, row, update(), new WriteProgram.Images(true, true, true)));
+        run(RulePrograms.fill(RULES, SLOT, RULES.revision(), GLOBAL.id()));
+        QueuePrograms.apply(RULES, SLOT, run(QueuePrograms.read(RULES, SLOT)).changes())
+                .forEach(this::run);
+        run(QueuePrograms.trim(RULES, SLOT, 2));
+        run(WriteProgram.numberPending(RULES, SLOT, List.of(row)));
+        run(ReadProgram.call(RULES, ReadProgram.Range.ofKey(row)));
+        run(StreamProgram.call(RULES, SLOT, STREAM, 0, 1));
+        shard.rows()
+                .forEach((key, stored) ->
+                        lines.add(("row " + key.hex() + " " + stored.value().hex()).strip()));
+        run(RulePrograms.retire(RULES, SLOT));
+        TableDefinition table =
+                new TableDefinition(
+                        "t",
+                        TableDefinition.State.ACTIVE,
+                        3,
+                        RULES,
+                        new TableDefinition.Progress(1, 2, 2, List.of(GLOBAL)),
+                        List.of(STREAM),
+                        new TreeMap<>(Map.of("k", "v")),
+                        new Json.Obj().put("DeletionProtectionEnabled", true));
+        assertThat(TableDefinition.decode(table.encode())).isEqualTo(table);
+        lines.add("definition " + table.encode().hex());
+        try (InputStream golden = getClass().getResourceAsStream("version-13.txt")) {
+            assertThat(String.join("\n", lines))
+                    .isEqualTo(new String(golden.readAllBytes(), UTF_8).strip());
+        }
+    }
+
+    private static ItemWrite update() {
+        Placeholders one =
+                new Placeholders(
+                        Map.of(),
+                        Map.of(
+                                ":n",
+                                Value.Decimal.of(1),
+                                ":s",
+                                Value.SetOf.of(ValueType.SS, List.of(new Value.Text("x")))));
+        return new ItemWrite(
+                ItemWrite.Kind.UPDATE,
+                ITEM.only(RULES.key().names()),
+                UpdateParser.parse(
+                        "SET n = n + :n, o = if_not_exists(o, n) - :n, k = list_append(l, l) REMOVE l[0], m.t ADD a :n DELETE d :s",
+                        one),
+                ConditionParser.parse(
+                        "", "NOT size(l) < :n AND (contains(l, :s) OR n BETWEEN :n AND :n)", one));
+    }
+
+    private <T> T run(SlotCall<T> call) {
+        Bytes output = call.writes() ? shard.command(call.call()) : shard.query(call.call());
+        lines.add(
+                "call "
+                        + call.call().kind()
+                        + " "
+                        + call.call().arguments().hex()
+                        + " "
+                        + output.hex());
+        return call.result(output).orElseThrow();
+    }
+}
