@@ -15,6 +15,7 @@ import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.Value;
 import io.capstan.dynamo.value.ValueCodec;
 import java.util.List;
+import java.util.Optional;
 
 /// Evaluates a write of one item when its entry is applied. So concurrent updates of an item never
 /// conflict.
@@ -85,7 +86,7 @@ public final class WriteProgram {
                     case Operand.Arithmetic sum ->
                             pay(slot, sum.left(), item) + pay(slot, sum.right(), item);
                     case Path _, Operand.Constant _ ->
-                            operand.evaluate(item) instanceof Value value ? value.size() : 0;
+                            Optional.ofNullable(operand.evaluate(item)).map(Value::size).orElse(0);
                 };
         slot.rows.spend(bytes >> 10);
         return bytes;
