@@ -6,11 +6,13 @@ import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cells;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.crdt.CrdtUpdate;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import java.util.List;
@@ -23,6 +25,7 @@ public final class TableWriter {
     private final CurrentRows currentRows;
     private final boolean keepsSiblings;
     private final boolean mergesUpdates;
+private final boolean hasCells;
     private final BlockWriter blocks;
 
     /// `database` is the one to which the table belongs.
@@ -33,6 +36,7 @@ public final class TableWriter {
                 table.policy().quorum().map(QuorumPolicy::conflict).orElse(ConflictRule.LWW);
         keepsSiblings = conflict != ConflictRule.LWW;
         mergesUpdates = conflict == ConflictRule.CRDT;
+hasCells = conflict == ConflictRule.CELLS;
         BlockWriter.Sender sender =
                 database.isPresent() && table.policy().has(Trait.TRANSACTIONS)
                         ? rows -> database.get().write(table, rows)
@@ -43,7 +47,13 @@ public final class TableWriter {
     public void replace(SavedRow current, SavedRow wanted) {
         // A copy, because a slice would keep its whole page in memory.
         Bytes key = Bytes.wrap(table.policy().partitioning().key(wanted.routingKey()).toArray());
-        Bytes context =
+        if (hasCells) {
+// Such a table is empty when its restore begins, and a row may be more than one put takes.
+for (SavedRow.Value value : wanted.values())
+for (Bytes part : Cells.decode(value.bytes()).encodeInParts(RequestLimits.MAX_VALUE_BYTES)) blocks.add(new Mutation.Put(key, part));
+return;
+}
+Bytes context =
                 keepsSiblings && !current.isDeleted() ? currentRows.context(key) : Bytes.EMPTY;
         if (mergesUpdates) {
             CrdtUpdate update =

@@ -21,6 +21,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.program.Deadline;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.List;
@@ -137,11 +138,17 @@ public final class RestoreJob {
             return;
         }
         requireSameKind(table, saved);
-        placements.planExisting(table, shown, placement);
+        if (isCreatedAnew(table)) placements.planNew(name, shown, policyOf(name), placement);
+else placements.planExisting(table, shown, placement);
         if (!options.replace()) requireNoOtherData(name, saved);
     }
 
-    private static void requireSameKind(TableEntry table, SavedTable saved) {
+    /// No write can take back a cell with a later timestamp.
+private boolean isCreatedAnew(TableEntry table) {
+return options.replace() && table.policy().quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
+}
+
+private static void requireSameKind(TableEntry table, SavedTable saved) {
         Map<String, String> actual = PolicyOptions.toOptions(table.policy());
         for (String option : FIXED_OPTIONS)
             if (!Objects.equals(actual.get(option), saved.options().get(option)))
@@ -276,6 +283,10 @@ public final class RestoreJob {
         Map<String, TableEntry> now = existingTables();
         for (String name : tables.keySet()) {
             TableEntry table = now.get(name);
+if (table != null && isCreatedAnew(table)) {
+client.dropTable(name);
+table = null;
+}
             if (table == null
                     || databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
                 create(name);
