@@ -3,6 +3,7 @@
 # 256-byte values that one, a majority or all of three replicas answer. Prints a table of medians.
 #   scripts/bench/beside-cassandra.sh --runner DIR [OPTION...]
 #     --runner DIR         how Cassandra is started and asked: DIR/cassandra3.sh and DIR/CqlLoad.java
+#     --through HOW        cql: Capstan is asked by Cassandra's driver, with the same program; native: by its own client (cql)
 #     --java17 FILE        a JVM 17 for Cassandra 5.0 (that of Debian's openjdk-17-jre-headless)
 #     --commit-log HOW     of Cassandra: group syncs before it answers, as Capstan does; periodic, its
 #                          default, may lose the last ten seconds (group)
@@ -14,14 +15,15 @@
 # Cassandra gets 40 seconds of writes and 40 of reads before the first round, because its JVMs need them to
 # come to their speed. Both systems run all the time, and one is asked at a time, by turns. Cassandra is asked
 # through DataStax's driver, which knows the replicas of each key and spreads its calls over them; Capstan
-# through three sessions of its own client. Cassandra and the driver come from Maven Central.
+# likewise, or through three sessions of its own client. Cassandra and the driver come from Maven Central.
 set -eu
 
 here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-runner='' java17=/usr/lib/jvm/java-17-openjdk-amd64/bin/java commit_log=group replies=one,majority,all rounds=3 in_flight=64 count=5
+runner='' through=cql java17=/usr/lib/jvm/java-17-openjdk-amd64/bin/java commit_log=group replies=one,majority,all rounds=3 in_flight=64 count=5
 while [ $# -gt 0 ]; do
     case "$1 ${2:-}" in
         "--runner "?*) runner=$(cd "$2" && pwd) ;;
+        "--through cql" | "--through native") through=$2 ;;
         "--java17 "?*) java17=$2 ;;
         "--commit-log group" | "--commit-log periodic") commit_log=$2 ;;
         "--replies "[amo]*) replies=$2 ;;
@@ -92,34 +94,41 @@ capstan_cell() { # OP REPLIES
         "$(figure %s p99_millis "$line")" "$(errors "$line")"
 }
 
-cassandra_cell() { # OP REPLIES
+cql_cell() { # OP REPLIES SYSTEM
     local line op=write level=QUORUM
     [ "$1" = put ] || op=read
     [ "$2" = majority ] || level=${2^^}
-    line=$(load_cassandra "$op" "$level" "$count")
-    row "$1" "$2" cassandra "$(told ops/s "$line")" "$(told p50 "$line")" "$(told p99 "$line")" "$(told errors "$line")"
+    line=$(load_cql "$3" "$op" "$level" "$count")
+    row "$1" "$2" "$3" "$(told ops/s "$line")" "$(told p50 "$line")" "$(told p99 "$line")" "$(told errors "$line")"
 }
 
-load_cassandra() { # write|read LEVEL SECONDS
+load_cql() { # SYSTEM write|read LEVEL SECONDS
+    local addresses=127.0.0.1:9042,127.0.0.2:9042,127.0.0.3:9042
+    [ "$1" = cassandra ] || addresses=$(sed -n 's/^ready .* cql=\([^ ]*\).*/\1/p' "$work"/n?.out | paste -sd,)
     timeout 180 "$JDK25/bin/java" -Xmx1g -cp "$work/driver/*" "$runner/CqlLoad.java" \
-        127.0.0.1:9042,127.0.0.2:9042,127.0.0.3:9042 "$1" "$2" "$in_flight" "$3" 256 "$keys" 2>/dev/null | grep ops/s
+        "$addresses" "$2" "$3" "$in_flight" "$4" 256 "$keys" 2>/dev/null | grep ops/s
 }
 
 told() { # NAME LINE
     sed -nE "s#.* $1=([0-9.]+).*#\1#p" <<<"$2"
 }
 
-CAPSTAN_JAVA_OPTS="-Xms1g -Xmx1g" begin_cluster
-"$capstan" table create bench --replication quorum --conflict lww --server "$servers" >&2
+CAPSTAN_JAVA_OPTS="-Xms1g -Xmx1g" begin_cluster --cql 127.0.0.1:0
 begin_cassandra
-warm_up 1 bench
-for op in write read; do load_cassandra "$op" QUORUM 32 >/dev/null; done
+if [ "$through" = native ]; then
+    "$capstan" table create bench --replication quorum --conflict lww --server "$servers" >&2
+    warm_up 1 bench
+fi
+for op in write read; do
+    [ "$through" = native ] || load_cql capstan "$op" QUORUM 32 >/dev/null
+    load_cql cassandra "$op" QUORUM 32 >/dev/null
+done
 machine
 for round in $(seq "$rounds"); do
     for op in put get; do
         for each in ${replies//,/ }; do
-            capstan_cell "$op" "$each"
-            cassandra_cell "$op" "$each"
+            if [ "$through" = native ]; then capstan_cell "$op" "$each"; else cql_cell "$op" "$each" capstan; fi
+            cql_cell "$op" "$each" cassandra
         done
     done
 done
@@ -127,5 +136,5 @@ echo
 awk -f "$here/statistics.awk" -f "$here/medians.awk" -v ops=put,get -v calls="$(tr , '\n' <<<"$replies" | tac | paste -sd,)" "$rows" | cut -d'|' -f 1-8,11- |
     sed 's/in flight/replies/'
 echo
-echo "Medians of $rounds round(s); $in_flight calls in flight, 256-byte values, $keys keys, 12 shards; Cassandra's commit log: $commit_log."
+echo "Medians of $rounds round(s); $in_flight calls in flight, 256-byte values, $keys keys, Capstan through $through; Cassandra's commit log: $commit_log."
 stolen
