@@ -100,7 +100,7 @@ class CellsTest {
     void theBytesStayTheSame() {
         Cells cells = Cells.of(Cell.rangeDeletion(Bytes.utf8("a"), Bytes.utf8("b"), 1), Cell.rowDeletion(1), Cell.marker(3), Cell.columnDeletion(1, 2),
                 Cell.value(1, Bytes.utf8("k"), Bytes.utf8("v"), 3).expiring(10, 100), Cell.tombstone(2, Bytes.EMPTY, 3), Cell.increment(3, -1, 3));
-        assertEquals("G1", cells.encode().hex());
+        assertEquals("01071800016100000000000000010162010000130000000000000000030012010000000000000002003b01016b00000000000000030a6e01762402000000050308ffffffffffffffff", cells.encode().hex());
         assertEquals(cells, Cells.decodeUntrusted(cells.encode()));
         assertEquals("8000000000000001000170", KEY.hex());
         assertEquals("c20000000000000007", Increments.context(new ReplicaId(7)).hex());

@@ -283,11 +283,8 @@ private static void requireSameKind(TableEntry table, SavedTable saved) {
         Map<String, TableEntry> now = existingTables();
         for (String name : tables.keySet()) {
             TableEntry table = now.get(name);
-if (table != null && isCreatedAnew(table)) {
-client.dropTable(name);
-table = null;
-}
-            if (table == null
+if (table != null && isCreatedAnew(table)) client.dropTable(name);
+if (table == null || isCreatedAnew(table)
                     || databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
                 create(name);
         }

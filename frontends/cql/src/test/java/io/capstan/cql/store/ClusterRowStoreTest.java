@@ -41,7 +41,7 @@ class ClusterRowStoreTest {
         var write = new RowWrite.Stored(7, List.of(new RowWrite("t", RowWrite.Role.INDEX_ENTRIES, List.of(new Mutation.Put(P, P)))));
         assertEquals("010000000000000007010174010101700170", write.encode().hex());
         assertEquals(write, RowWrite.Stored.decode(write.encode()));
-        assertEquals("cql-paxos.c785928e7aa3a6d1", CellTables.registersOf("t"));
+        assertEquals("cql-paxos.687dbc70630a4ce6", CellTables.registersOf("t"));
     }
 
     @Test
@@ -145,6 +145,7 @@ class ClusterRowStoreTest {
         for (int i = 0; i < 30; i++)
             stores.at(1 + i % 3).write(List.of(new PartitionUpdate(table, P).add(Bytes.EMPTY, Cell.increment(1, 2, 5))), false, Level.ALL, outcomes::add);
         stores.cluster.runUntil(() -> outcomes.size() == 30);
+        assertEquals(Collections.nCopies(30, StoreOutcome.DONE), outcomes);
         assertEquals(OptionalLong.of(60), new LiveRow(Bytes.EMPTY, Cells.decode(stores.stored(2, table.name()).getFirst().value())).counter(1));
     }
 

@@ -2,7 +2,6 @@ package io.capstan.cql.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.capstan.sim.fault.FaultKind;
 import io.capstan.client.ClientRequest;
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
@@ -17,6 +16,8 @@ import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.HttpExchange;
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.time.Duration;
