@@ -5,6 +5,7 @@ import io.capstan.core.Internal;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
@@ -59,8 +60,17 @@ public final class CellRows {
         return new Row(row.key(), value, newest);
     }
 
+    /// Merges two states of a row by the rule of its table, whichever that is.
+    public static VersionedRow merge(ConflictRule rule, VersionedRow ours, VersionedRow theirs) {
+        return rule == ConflictRule.CELLS ? merge(ours, theirs) : rule.merge(ours, theirs);
+    }
+
+    public static VersionedRow merge(VersionedRow ours, VersionedRow theirs) {
+        return new VersionedRow(ours.key(), merged(ours.versions(), theirs.versions()));
+    }
+
     /// The versions of two states of a row, each with the cells that remain of it.
-    public static List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {
+    private static List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {
         List<RowVersion> versions = union(ours, theirs);
         List<Cells> parts = new ArrayList<>(versions.size());
         List<Cell> all = new ArrayList<>();

@@ -188,16 +188,17 @@ public final class Cells {
     }
 
     /// Encodings of at most `maxBytes` each that merge to these cells, if no single one is larger.
-public List<Bytes> encodeInParts(int maxBytes) {
-Bytes whole = encode();
-if (whole.length() <= maxBytes || cells.size() < 2) return List.of(whole);
-int half = cells.size() / 2;
-List<Bytes> parts = new ArrayList<>(new Cells(cells.subList(0, half)).encodeInParts(maxBytes));
-parts.addAll(new Cells(cells.subList(half, cells.size())).encodeInParts(maxBytes));
-return parts;
-}
+    public List<Bytes> encodeInParts(int maxBytes) {
+        Bytes whole = encode();
+        if (whole.length() <= maxBytes || cells.size() < 2) return List.of(whole);
+        int half = cells.size() / 2;
+        List<Bytes> parts =
+                new ArrayList<>(new Cells(cells.subList(0, half)).encodeInParts(maxBytes));
+        parts.addAll(new Cells(cells.subList(half, cells.size())).encodeInParts(maxBytes));
+        return parts;
+    }
 
-/// Reads what [#encode] wrote. Throws [MalformedDataException] for most other bytes, and
+    /// Reads what [#encode] wrote. Throws [MalformedDataException] for most other bytes, and
     /// [#decodeUntrusted] for all.
     public static Cells decode(Bytes encoded) {
         WireReader in = new WireReader(encoded);

@@ -1,7 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellKeys;
+
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
@@ -185,8 +185,7 @@ public final class RequestLimits {
     }
 
     private static Optional<Outcome.Refused> slice(Query.Slice slice) {
-        if (slice.isEmpty() || !CellKeys.isKey(slice.head()) || !CellKeys.isHead(slice.head()))
-            return refusedAsEmpty("the slice names no partition or no rows; name both");
+        if (slice.isEmpty()) return refusedAsEmpty("the slice has no room for a row; widen it");
         SizeCheck counts = new SizeCheck();
         counts.checkKey(slice.head());
         counts.checkKeyLength(slice.from());

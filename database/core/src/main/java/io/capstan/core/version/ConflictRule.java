@@ -1,7 +1,7 @@
 package io.capstan.core.version;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.cell.CellRows;
+
 import io.capstan.core.time.Dot;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,11 +65,11 @@ public enum ConflictRule implements Conflict {
     },
 
     /// Every column, and every element of a collection, has a timestamp of its own, and the later
-    /// one wins (`io.capstan.core.cell`).
+    /// one wins. Merge such rows with `io.capstan.core.cell.CellRows`.
     CELLS {
         @Override
         List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {
-            return CellRows.merged(ours, theirs);
+            throw Invariant.violation("cells merge by their values, which only CellRows reads");
         }
     };
 

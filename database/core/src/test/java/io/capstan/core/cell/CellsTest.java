@@ -13,7 +13,6 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
-import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
@@ -34,7 +33,8 @@ class CellsTest {
 
     @Test
     void anOlderWriteLosesOneColumnAndStillSetsAnother() {
-        Cells merged = Cells.of(value(1, "new", 2)).merge(Cells.of(value(1, "old", 1), value(2, "b", 1)));
+        Cells merged =
+                Cells.of(value(1, "new", 2)).merge(Cells.of(value(1, "old", 1), value(2, "b", 1)));
         assertEquals(List.of(value(1, "new", 2), value(2, "b", 1)), merged.all());
     }
 
@@ -60,21 +60,35 @@ class CellsTest {
         Randomness random = new Randomness(1);
         for (int round = 0; round < 500; round++) {
             List<VersionedRow> writes = new ArrayList<>();
-            for (int number = 1; number <= 6; number++) writes.add(write(number, randomCells(random)));
-            VersionedRow inOrder = writes.stream().reduce(ConflictRule.CELLS::merge).orElseThrow();
+            for (int number = 1; number <= 6; number++)
+                writes.add(write(number, randomCells(random)));
+            VersionedRow inOrder = writes.stream().reduce(CellRows::merge).orElseThrow();
             List<VersionedRow> states = new ArrayList<>(writes);
             states.add(random.pick(writes));
             while (states.size() > 1)
-                states.add(ConflictRule.CELLS.merge(states.remove(random.below(states.size())), states.remove(random.below(states.size()))));
+                states.add(
+                        CellRows.merge(
+                                states.remove(random.below(states.size())),
+                                states.remove(random.below(states.size()))));
             assertEquals(inOrder, states.get(0));
-            assertEquals(writes.stream().map(CellRows::cellsOf).reduce(Cells.NONE, Cells::merge), CellRows.cellsOf(inOrder));
+            assertEquals(
+                    writes.stream().map(CellRows::cellsOf).reduce(Cells.NONE, Cells::merge),
+                    CellRows.cellsOf(inOrder));
         }
     }
 
     private static VersionedRow write(int number, Cells cells) {
         HybridTime time = HybridTime.ofMillis(number);
         Dot dot = new Dot(new WriterIncarnation(new ReplicaId(1), 1), number);
-        RowVersion header = new RowVersion(dot, time, new RequestId(new ClientId(1), number), time, VectorClock.EMPTY, Optional.empty(), HybridTime.ZERO);
+        RowVersion header =
+                new RowVersion(
+                        dot,
+                        time,
+                        new RequestId(new ClientId(1), number),
+                        time,
+                        VectorClock.EMPTY,
+                        Optional.empty(),
+                        HybridTime.ZERO);
         return new VersionedRow(KEY, CellRows.withCells(header, cells));
     }
 
@@ -85,22 +99,34 @@ class CellsTest {
             long timestamp = random.below(4);
             Bytes one = Bytes.utf8(random.pick(List.of("", "a", "b")));
             Bytes other = Bytes.utf8(random.pick(List.of("", "c", "d")));
-            cells.add(switch (random.below(8)) {
-                case 0 -> Cell.rowDeletion(timestamp);
-                case 1 -> Cell.columnDeletion(column, timestamp);
-                case 2 -> Cell.tombstone(column, one, timestamp);
-                case 3, 4 -> Cell.rangeDeletion(one, other, timestamp);
-                default -> Cell.value(column, one, other, timestamp).expiring(random.below(3), 100);
-            });
+            cells.add(
+                    switch (random.below(8)) {
+                        case 0 -> Cell.rowDeletion(timestamp);
+                        case 1 -> Cell.columnDeletion(column, timestamp);
+                        case 2 -> Cell.tombstone(column, one, timestamp);
+                        case 3, 4 -> Cell.rangeDeletion(one, other, timestamp);
+                        default ->
+                                Cell.value(column, one, other, timestamp)
+                                        .expiring(random.below(3), 100);
+                    });
         }
         return Cells.of(cells);
     }
 
     @Test
     void theBytesStayTheSame() {
-        Cells cells = Cells.of(Cell.rangeDeletion(Bytes.utf8("a"), Bytes.utf8("b"), 1), Cell.rowDeletion(1), Cell.marker(3), Cell.columnDeletion(1, 2),
-                Cell.value(1, Bytes.utf8("k"), Bytes.utf8("v"), 3).expiring(10, 100), Cell.tombstone(2, Bytes.EMPTY, 3), Cell.increment(3, -1, 3));
-        assertEquals("01071800016100000000000000010162010000130000000000000000030012010000000000000002003b01016b00000000000000030a6e01762402000000050308ffffffffffffffff", cells.encode().hex());
+        Cells cells =
+                Cells.of(
+                        Cell.rangeDeletion(Bytes.utf8("a"), Bytes.utf8("b"), 1),
+                        Cell.rowDeletion(1),
+                        Cell.marker(3),
+                        Cell.columnDeletion(1, 2),
+                        Cell.value(1, Bytes.utf8("k"), Bytes.utf8("v"), 3).expiring(10, 100),
+                        Cell.tombstone(2, Bytes.EMPTY, 3),
+                        Cell.increment(3, -1, 3));
+        assertEquals(
+                "01071800016100000000000000010162010000130000000000000000030012010000000000000002003b01016b00000000000000030a6e01762402000000050308ffffffffffffffff",
+                cells.encode().hex());
         assertEquals(cells, Cells.decodeUntrusted(cells.encode()));
         assertEquals("8000000000000001000170", KEY.hex());
         assertEquals("c20000000000000007", Increments.context(new ReplicaId(7)).hex());
@@ -114,7 +140,8 @@ class CellsTest {
     @Test
     void damagedBytesAreRefusedOrMergeLikeAnyOthers() {
         Randomness random = new Randomness(2);
-        assertThrows(MalformedDataException.class, () -> Cells.decodeUntrusted(Cells.NONE.encode()));
+        assertThrows(
+                MalformedDataException.class, () -> Cells.decodeUntrusted(Cells.NONE.encode()));
         for (int round = 0; round < 3000; round++) {
             byte[] bytes = randomCells(random).encode().toArray();
             bytes[random.below(bytes.length)] = (byte) random.below(256);
@@ -129,8 +156,14 @@ class CellsTest {
 
     @Test
     void partsMergeToTheWhole() {
-        Cells cells = Cells.of(value(1, "a".repeat(50), 1), value(2, "b".repeat(50), 2), value(3, "c", 3));
+        Cells cells =
+                Cells.of(
+                        value(1, "a".repeat(50), 1), value(2, "b".repeat(50), 2), value(3, "c", 3));
         assertEquals(2, cells.encodeInParts(100).size());
-        assertEquals(cells, cells.encodeInParts(100).stream().map(Cells::decodeUntrusted).reduce(Cells.NONE, Cells::merge));
+        assertEquals(
+                cells,
+                cells.encodeInParts(100).stream()
+                        .map(Cells::decodeUntrusted)
+                        .reduce(Cells.NONE, Cells::merge));
     }
 }

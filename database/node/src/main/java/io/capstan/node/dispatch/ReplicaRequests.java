@@ -118,7 +118,8 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
-        if (request.operation() instanceof Query.Slice && !RequestValidator.hasCells(slot.policy()))
+        if (request.operation() instanceof Query.Slice slice
+                && !RequestValidator.isOfCells(slice, slot.policy()))
             return RequestValidator.NO_CELLS;
         ProgramCall call = ProgramCall.of(request.operation());
         if (call != null) {

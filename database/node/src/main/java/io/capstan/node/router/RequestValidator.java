@@ -3,6 +3,7 @@ package io.capstan.node.router;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.cell.CellKeys;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedRules;
@@ -36,12 +37,14 @@ public final class RequestValidator {
     public static final Outcome.Refused NO_CELLS =
             new Outcome.Refused(
                     ErrorCode.MALFORMED,
-                    "only a table with conflict=cells has slices; scan this one");
+                    "a slice reads a partition of a table with conflict=cells; name one, or scan");
 
     private RequestValidator() {}
 
-    public static boolean hasCells(TablePolicy policy) {
-        return policy.quorum().isPresent()
+    public static boolean isOfCells(Query.Slice slice, TablePolicy policy) {
+        return CellKeys.isKey(slice.head())
+                && CellKeys.isHead(slice.head())
+                && policy.quorum().isPresent()
                 && policy.quorum().get().conflict() == ConflictRule.CELLS;
     }
 

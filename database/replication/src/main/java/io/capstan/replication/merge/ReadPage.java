@@ -1,6 +1,7 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
@@ -53,7 +54,8 @@ public record ReadPage(List<VersionedRow> rows, Bytes continuation) {
         for (ReadPage page : pages)
             for (VersionedRow row : page.rows)
                 if (more.isEmpty() || reach.covers(more, row.key()))
-                    merged.merge(row.key(), row, conflict::merge);
+                    merged.merge(
+                            row.key(), row, (one, other) -> CellRows.merge(conflict, one, other));
         List<VersionedRow> rows = new ArrayList<>(merged.values());
         rows.sort((one, other) -> reach.compareKeys(one.key(), other.key()));
         return new ReadPage(rows, more);

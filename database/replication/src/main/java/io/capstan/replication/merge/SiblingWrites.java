@@ -1,6 +1,7 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.crdt.Horizon;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
@@ -168,7 +169,7 @@ public final class SiblingWrites {
     private List<VersionedRow> unappliedParts(List<VersionedRow> parts) {
         for (VersionedRow part : parts) {
             UnappliedRow before = unappliedRows.get(part.key());
-            unapplied(before == null ? part : ConflictRule.CELLS.merge(before.row, part));
+            unapplied(before == null ? part : CellRows.merge(before.row, part));
         }
         return parts;
     }
@@ -197,7 +198,9 @@ public final class SiblingWrites {
         VersionedRow stored = each.found.get(key);
         UnappliedRow ours = unappliedRows.get(key);
         if (ours == null) return stored;
-        return stored == null ? ours.row : state.policy.conflict().merge(stored, ours.row);
+        return stored == null
+                ? ours.row
+                : CellRows.merge(state.policy.conflict(), stored, ours.row);
     }
 
     private List<VersionedRow> rows(

@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
@@ -135,7 +136,7 @@ final class MergedRows {
     private void merge(VersionedRow row, boolean repairs) {
         Bytes routingKey = partitioning.routingKey(row.key());
         Optional<VersionedRow> known = row(routingKey);
-        VersionedRow next = known.map(ours -> conflictRule.merge(ours, row)).orElse(row);
+        VersionedRow next = known.map(ours -> CellRows.merge(conflictRule, ours, row)).orElse(row);
         if (!repairs && known.isPresent() && known.get().equals(next)) return;
         changed.put(routingKey, next);
         if (LiveRowScan.isLive(next, HybridTime.ZERO)) deletedRanges.rowWritten(routingKey);

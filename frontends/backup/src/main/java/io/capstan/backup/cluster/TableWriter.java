@@ -25,7 +25,7 @@ public final class TableWriter {
     private final CurrentRows currentRows;
     private final boolean keepsSiblings;
     private final boolean mergesUpdates;
-private final boolean hasCells;
+    private final boolean hasCells;
     private final BlockWriter blocks;
 
     /// `database` is the one to which the table belongs.
@@ -36,7 +36,7 @@ private final boolean hasCells;
                 table.policy().quorum().map(QuorumPolicy::conflict).orElse(ConflictRule.LWW);
         keepsSiblings = conflict != ConflictRule.LWW;
         mergesUpdates = conflict == ConflictRule.CRDT;
-hasCells = conflict == ConflictRule.CELLS;
+        hasCells = conflict == ConflictRule.CELLS;
         BlockWriter.Sender sender =
                 database.isPresent() && table.policy().has(Trait.TRANSACTIONS)
                         ? rows -> database.get().write(table, rows)
@@ -48,12 +48,15 @@ hasCells = conflict == ConflictRule.CELLS;
         // A copy, because a slice would keep its whole page in memory.
         Bytes key = Bytes.wrap(table.policy().partitioning().key(wanted.routingKey()).toArray());
         if (hasCells) {
-// Such a table is empty when its restore begins, and a row may be more than one put takes.
-for (SavedRow.Value value : wanted.values())
-for (Bytes part : Cells.decode(value.bytes()).encodeInParts(RequestLimits.MAX_VALUE_BYTES)) blocks.add(new Mutation.Put(key, part));
-return;
-}
-Bytes context =
+            // Such a table is empty when its restore begins, and a row may be more than one put
+            // takes.
+            for (SavedRow.Value value : wanted.values())
+                for (Bytes part :
+                        Cells.decode(value.bytes()).encodeInParts(RequestLimits.MAX_VALUE_BYTES))
+                    blocks.add(new Mutation.Put(key, part));
+            return;
+        }
+        Bytes context =
                 keepsSiblings && !current.isDeleted() ? currentRows.context(key) : Bytes.EMPTY;
         if (mergesUpdates) {
             CrdtUpdate update =

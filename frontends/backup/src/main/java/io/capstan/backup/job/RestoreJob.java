@@ -139,16 +139,20 @@ public final class RestoreJob {
         }
         requireSameKind(table, saved);
         if (isCreatedAnew(table)) placements.planNew(name, shown, policyOf(name), placement);
-else placements.planExisting(table, shown, placement);
+        else placements.planExisting(table, shown, placement);
         if (!options.replace()) requireNoOtherData(name, saved);
     }
 
     /// No write can take back a cell with a later timestamp.
-private boolean isCreatedAnew(TableEntry table) {
-return options.replace() && table.policy().quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
-}
+    private boolean isCreatedAnew(TableEntry table) {
+        return options.replace()
+                && table.policy()
+                        .quorum()
+                        .filter(its -> its.conflict() == ConflictRule.CELLS)
+                        .isPresent();
+    }
 
-private static void requireSameKind(TableEntry table, SavedTable saved) {
+    private static void requireSameKind(TableEntry table, SavedTable saved) {
         Map<String, String> actual = PolicyOptions.toOptions(table.policy());
         for (String option : FIXED_OPTIONS)
             if (!Objects.equals(actual.get(option), saved.options().get(option)))
@@ -283,8 +287,9 @@ private static void requireSameKind(TableEntry table, SavedTable saved) {
         Map<String, TableEntry> now = existingTables();
         for (String name : tables.keySet()) {
             TableEntry table = now.get(name);
-if (table != null && isCreatedAnew(table)) client.dropTable(name);
-if (table == null || isCreatedAnew(table)
+            if (table != null && isCreatedAnew(table)) client.dropTable(name);
+            if (table == null
+                    || isCreatedAnew(table)
                     || databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
                 create(name);
         }

@@ -100,7 +100,10 @@ public final class BlockWriter {
     public static boolean takesBlocks(Table table) {
         return table.policy()
                 .quorum()
-                .filter(policy -> (policy.conflict() != ConflictRule.LWW && policy.conflict() != ConflictRule.CELLS) || policy.conditional())
+                .filter(policy ->
+                        (policy.conflict() != ConflictRule.LWW
+                                        && policy.conflict() != ConflictRule.CELLS)
+                                || policy.conditional())
                 .isEmpty();
     }
 

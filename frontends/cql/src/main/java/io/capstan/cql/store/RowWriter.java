@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.cell.Cells;
 import io.capstan.core.cell.Increments;
 import io.capstan.core.request.Mutation;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,7 +19,7 @@ record RowWriter(TableRequests requests) {
     /// The most writes of one call that are in flight.
     private static final int MAX_IN_FLIGHT = 64;
 
-private static final Duration INCREMENT_PAUSE = Duration.ofMillis(50);
+    private static final Duration INCREMENT_PAUSE = Duration.ofMillis(50);
 
     /// Why the rows cannot be written at this level now; null if they may.
     @Nullable StoreOutcome shortage(List<RowWrite> writes, Level level) {
@@ -75,21 +76,33 @@ private static final Duration INCREMENT_PAUSE = Duration.ofMillis(50);
                 .start();
     }
 
-    private void send(RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-if (write.role() == RowWrite.Role.INCREMENTS) sendIncrements(write, level, requests.deadlineNanos(), done);
-else sendOnce(write, level, step, done);
-}
+    private void send(
+            RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
+        if (write.role() == RowWrite.Role.INCREMENTS)
+            sendIncrements(write, level, requests.deadlineNanos(), done);
+        else sendOnce(write, level, step, done);
+    }
 
-/// The replica that they name refuses them while it starts; then they have not counted.
-private void sendIncrements(RowWrite write, Level level, long untilNanos, Consumer<StoreOutcome> done) {
-sendOnce(write, level, StoreOutcome.Step.COUNTER, outcome -> {
-if (outcome instanceof StoreOutcome.Unavailable && shortage(List.of(write), level) == null && !requests.isPast(untilNanos))
-requests.after(INCREMENT_PAUSE, () -> sendIncrements(write, level, untilNanos, done));
-else done.accept(outcome);
-});
-}
+    /// The replica that they name refuses them while it starts; then they have not counted.
+    private void sendIncrements(
+            RowWrite write, Level level, long untilNanos, Consumer<StoreOutcome> done) {
+        sendOnce(
+                write,
+                level,
+                StoreOutcome.Step.COUNTER,
+                outcome -> {
+                    if (outcome instanceof StoreOutcome.Unavailable
+                            && shortage(List.of(write), level) == null
+                            && !requests.isPast(untilNanos))
+                        requests.after(
+                                INCREMENT_PAUSE,
+                                () -> sendIncrements(write, level, untilNanos, done));
+                    else done.accept(outcome);
+                });
+    }
 
-private void sendOnce(RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
+    private void sendOnce(
+            RowWrite write, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
         requests.withTable(
                 write.table(),
                 table ->

@@ -47,7 +47,12 @@ final class Stores {
     }
 
     Stores(int nodes, Consumer<World> prepare) {
-        cluster = new GatewayCluster(nodes, GatewayKind.CQL, node -> new StoreGateway(new ClusterRowStore(node)), prepare);
+        cluster =
+                new GatewayCluster(
+                        nodes,
+                        GatewayKind.CQL,
+                        node -> new StoreGateway(new ClusterRowStore(node)),
+                        prepare);
     }
 
     RowStore at(int place) {
@@ -75,10 +80,11 @@ final class Stores {
     /// Lines such as `p/c s=static 1=value`.
     List<String> read(int place, Level level, RowQuery query) {
         List<String> lines = new ArrayList<>();
-        RowVisitor all = (key, statics, row) -> {
-            lines.add(line(key, statics, row));
-            return RowVisitor.Next.ROW;
-        };
+        RowVisitor all =
+                (key, statics, row) -> {
+                    lines.add(line(key, statics, row));
+                    return RowVisitor.Next.ROW;
+                };
         assertEquals(StoreOutcome.DONE, await(done -> at(place).read(query, level, 2, all, done)));
         return lines;
     }
@@ -87,7 +93,9 @@ final class Stores {
         StringBuilder line = new StringBuilder(key.utf8());
         if (row != null) line.append('/').append(row.clustering().utf8());
         for (Cell cell : statics.cells().all()) line.append(" s=").append(cell.value());
-        if (row != null) for (Cell cell : row.cells().all()) line.append(' ').append(cell.column()).append('=').append(cell.value());
+        if (row != null)
+            for (Cell cell : row.cells().all())
+                line.append(' ').append(cell.column()).append('=').append(cell.value());
         return line.toString();
     }
 
@@ -109,13 +117,30 @@ final class Stores {
     /// The rows that one replica stores, deleted ones included.
     List<Row> stored(int place, String name) {
         GatewayNode node = cluster.gateways().node(place);
-        var request = new ClientRequest(node.view().table(name).orElseThrow().id(), ShardId.NONE, List.of(Consistency.EVENTUAL), ReplicaCount.ONE, new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1000, Bytes.EMPTY), TraceContext.NONE, Duration.ofSeconds(5));
+        var request =
+                new ClientRequest(
+                        node.view().table(name).orElseThrow().id(),
+                        ShardId.NONE,
+                        List.of(Consistency.EVENTUAL),
+                        ReplicaCount.ONE,
+                        new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1000, Bytes.EMPTY),
+                        TraceContext.NONE,
+                        Duration.ofSeconds(5));
         Outcome outcome = cluster.await(then -> node.cluster().submit(request, then));
         return TableRequests.rowsOf((Outcome.Done) outcome).rows();
     }
 
-    static PartitionUpdate set(StoredTable table, String key, String clustering, int column, String value, long timestamp) {
-        return new PartitionUpdate(table, Bytes.utf8(key)).add(Bytes.utf8(clustering), Cell.value(column, Bytes.EMPTY, Bytes.utf8(value), timestamp));
+    static PartitionUpdate set(
+            StoredTable table,
+            String key,
+            String clustering,
+            int column,
+            String value,
+            long timestamp) {
+        return new PartitionUpdate(table, Bytes.utf8(key))
+                .add(
+                        Bytes.utf8(clustering),
+                        Cell.value(column, Bytes.EMPTY, Bytes.utf8(value), timestamp));
     }
 
     static RowQuery.Partition partition(StoredTable table, String key) {

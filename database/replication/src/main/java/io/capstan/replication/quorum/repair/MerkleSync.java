@@ -2,6 +2,7 @@ package io.capstan.replication.quorum.repair;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.cell.CellRows;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
@@ -259,7 +260,8 @@ public final class MerkleSync {
         int lacked = 0;
         for (VersionedRow row : theirs) {
             VersionedRow here = ours.get(row.key());
-            VersionedRow merged = here == null ? row : state.policy.conflict().merge(here, row);
+            VersionedRow merged =
+                    here == null ? row : CellRows.merge(state.policy.conflict(), here, row);
             if (merged.equals(here) || stabilityTracker.isStableDeletion(row)) continue;
             news.add(row);
             if (isLostValue(of, here, merged, row)) lacked++;
