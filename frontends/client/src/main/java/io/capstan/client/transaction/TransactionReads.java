@@ -160,8 +160,8 @@ final class TransactionReads {
     /// Takes each lock in the table again, in the mode that it has.
     AsyncResult<Nothing> lockAgain(TableBuffer table) {
         Map<LockMode, List<Bytes>> keys = new TreeMap<>();
-        table.locked.forEach(
-                (key, held) -> keys.computeIfAbsent(held.mode(), _ -> new ArrayList<>()).add(key));
+        table.locked.forEach((key, held) ->
+                keys.computeIfAbsent(held.mode(), unused -> new ArrayList<>()).add(key));
         return AsyncResult.forEach(
                 List.copyOf(keys.entrySet()),
                 same ->
@@ -169,7 +169,7 @@ final class TransactionReads {
                                         table,
                                         same.getValue(),
                                         Optional.of(new Locking(same.getKey(), WaitPolicy.WAIT)))
-                                .map(_ -> Nothing.NOTHING));
+                                .map(unused -> Nothing.NOTHING));
     }
 
     static List<Bytes> takeBatch(SortedSet<Bytes> keys) {
