@@ -38,6 +38,9 @@ public final class ViolationCollector {
     /// A feed left out, repeated, reordered or made up a change, or broke its resolved time.
     public static final String FEED = "feed";
 
+    /// A lease of etcd's API ended early or in parts, or a lock was won out of turn.
+    public static final String LEASE = "lease";
+
     /// The shards of a table leave a gap or overlap.
     public static final String BOUNDS = "bounds";
 
@@ -80,6 +83,7 @@ public final class ViolationCollector {
                     SAGA,
                     SCAN,
                     FEED,
+                    LEASE,
                     BOUNDS,
                     SYSTEM_GROUP,
                     LIVENESS,
