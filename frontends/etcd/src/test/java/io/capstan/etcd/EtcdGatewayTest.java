@@ -1,9 +1,29 @@
 package io.capstan.etcd;
 
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.gateway.HttpCall;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.etcd.keyspace.KeyspaceProgram;
+import io.capstan.etcd.message.Concurrency;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.message.Watch.WatchResponse;
+import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.sim.gateway.GatewayCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -12,15 +32,23 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EtcdGatewayTest {
-    private final GatewayCluster cluster = new GatewayCluster(3, GatewayKind.ETCD, EtcdGateway::new,
-            world -> world.runShardProgramsWith(KeyspaceProgram.register(ShardPrograms.BUILT_IN)));
+    private final GatewayCluster cluster =
+            new GatewayCluster(
+                    3,
+                    GatewayKind.ETCD,
+                    EtcdGateway::new,
+                    world ->
+                            world.runShardProgramsWith(
+                                    KeyspaceProgram.register(ShardPrograms.BUILT_IN)));
 
     private static Bytes text(String text) {
         return Bytes.utf8(text);
     }
 
     private HttpCall open(int place, String method, Record request) {
-        return cluster.gateways().grpc(place, method, List.of()).sendMessage(Protobuf.encode(request));
+        return cluster.gateways()
+                .grpc(place, method, List.of())
+                .sendMessage(Protobuf.encode(request));
     }
 
     private <R extends Record> R answer(HttpCall call, Class<R> type) {
@@ -33,19 +61,30 @@ class EtcdGatewayTest {
     }
 
     private long put(String key, int valueBytes, long lease) {
-        return Header.revisionOf(call("KV/Put", Kv.PutRequest.of(text(key), Bytes.wrap(new byte[valueBytes]), lease), Kv.PutResponse.class).header());
+        return Header.revisionOf(
+                call(
+                                "KV/Put",
+                                Kv.PutRequest.of(
+                                        text(key), Bytes.wrap(new byte[valueBytes]), lease),
+                                Kv.PutResponse.class)
+                        .header());
     }
 
     private long grant(long seconds) {
-        return call("Lease/LeaseGrant", new Lease.GrantRequest(seconds, 0), Lease.Granted.class).id();
+        return call("Lease/LeaseGrant", new Lease.GrantRequest(seconds, 0), Lease.Granted.class)
+                .id();
     }
 
     private Kv.RangeResponse range(String prefix) {
-        return call("KV/Range", Kv.RangeRequest.of(Keys.withPrefix(text(prefix)), 0, 0), Kv.RangeResponse.class);
+        return call(
+                "KV/Range",
+                Kv.RangeRequest.of(Keys.withPrefix(text(prefix)), 0, 0),
+                Kv.RangeResponse.class);
     }
 
     private HttpCall watch(Watch.CreateRequest request) {
-        HttpCall call = open(2, "/etcdserverpb.Watch/Watch", new Watch.WatchRequest(request, null, null));
+        HttpCall call =
+                open(2, "/etcdserverpb.Watch/Watch", new Watch.WatchRequest(request, null, null));
         cluster.runUntil(() -> !call.messages().isEmpty());
         return call;
     }
@@ -57,13 +96,19 @@ class EtcdGatewayTest {
     /// All messages up to the answer to a progress request.
     private List<WatchResponse> drain(HttpCall watch) {
         watch.sendMessage(Protobuf.encode(new Watch.WatchRequest(null, null, new Header.Empty())));
-        cluster.runUntil(() -> Protobuf.decode(WatchResponse.class, watch.messages().getLast()).watchId() == -1);
+        cluster.runUntil(() ->
+                Protobuf.decode(WatchResponse.class, watch.messages().getLast()).watchId() == -1);
         watch.cancel();
-        return watch.messages().stream().map(each -> Protobuf.decode(WatchResponse.class, each)).toList();
+        return watch.messages().stream()
+                .map(each -> Protobuf.decode(WatchResponse.class, each))
+                .toList();
     }
 
     private static List<Long> revisions(List<WatchResponse> messages) {
-        return messages.stream().flatMap(each -> each.events().stream()).map(event -> Objects.requireNonNull(event.kv()).modRevision()).toList();
+        return messages.stream()
+                .flatMap(each -> each.events().stream())
+                .map(event -> Objects.requireNonNull(event.kv()).modRevision())
+                .toList();
     }
 
     @Test
@@ -78,7 +123,8 @@ class EtcdGatewayTest {
         HttpCall slow = watch("slow/");
         HttpCall quick = watch("slow/");
         slow.setReading(false);
-        List<Long> written = IntStream.range(0, 12).mapToObj(_ -> put("slow/key", 300_000, 0)).toList();
+        List<Long> written =
+                IntStream.range(0, 12).mapToObj(_ -> put("slow/key", 300_000, 0)).toList();
         assertThat(revisions(drain(quick))).isEqualTo(written);
         slow.setReading(true);
         assertThat(revisions(drain(slow))).isEqualTo(written);
@@ -89,18 +135,30 @@ class EtcdGatewayTest {
         for (int key = 0; key < 5; key++) put("long/" + key, 900_000, 0);
         assertThat(range("long/").kvs()).hasSize(5);
         Keys keys = Keys.withPrefix(text("long/"));
-        HttpCall watch = watch(new Watch.CreateRequest(keys.key(), keys.end(), 0, false, List.of(), true, 0, true));
-        Kv.DeleteRangeResponse deleted = call("KV/DeleteRange", new Kv.DeleteRangeRequest(keys.key(), keys.end(), true), Kv.DeleteRangeResponse.class);
+        HttpCall watch =
+                watch(
+                        new Watch.CreateRequest(
+                                keys.key(), keys.end(), 0, false, List.of(), true, 0, true));
+        Kv.DeleteRangeResponse deleted =
+                call(
+                        "KV/DeleteRange",
+                        new Kv.DeleteRangeRequest(keys.key(), keys.end(), true),
+                        Kv.DeleteRangeResponse.class);
         assertThat(deleted.prevKvs()).hasSize(5);
         List<WatchResponse> messages = drain(watch);
-        assertThat(revisions(messages)).hasSize(5).containsOnly(Header.revisionOf(deleted.header()));
-        assertThat(messages).extracting(WatchResponse::fragment).containsExactly(false, true, true, false, false);
+        assertThat(revisions(messages))
+                .hasSize(5)
+                .containsOnly(Header.revisionOf(deleted.header()));
+        assertThat(messages)
+                .extracting(WatchResponse::fragment)
+                .containsExactly(false, true, true, false, false);
     }
 
     @Test
     void aLeaseOutlivesATimeWithoutLeaderAndThenExpires() {
         put("leased/key", 1, grant(6));
-        for (int place = 2; place <= 3; place++) cluster.world().node(place).crash(FaultKind.CRASH, 0, Duration.ofSeconds(10).toNanos());
+        for (int place = 2; place <= 3; place++)
+            cluster.world().node(place).crash(FaultKind.CRASH, 0, Duration.ofSeconds(10).toNanos());
         cluster.runFor(Duration.ofSeconds(14));
         assertThat(range("leased/").count()).isOne();
         cluster.runFor(Duration.ofSeconds(7));
@@ -111,11 +169,17 @@ class EtcdGatewayTest {
     void aLockPassesOverWaitersThatHaveLeftOrExpired() {
         List<HttpCall> calls = new ArrayList<>();
         for (long seconds : List.of(4L, 60L, 2L, 60L)) {
-            calls.add(open(3, "/v3lockpb.Lock/Lock", new Concurrency.LockRequest(text("lock"), grant(seconds))).endRequest());
+            calls.add(
+                    open(
+                                    3,
+                                    "/v3lockpb.Lock/Lock",
+                                    new Concurrency.LockRequest(text("lock"), grant(seconds)))
+                            .endRequest());
             cluster.runFor(Duration.ofMillis(100));
         }
         calls.get(1).cancel();
-        assertThat(cluster.await(calls.get(2)).field("grpc-message")).contains("mutex: session is expired");
+        assertThat(cluster.await(calls.get(2)).field("grpc-message"))
+                .contains("mutex: session is expired");
         assertThat(calls.get(3).isOver()).isFalse();
         Bytes winner = answer(calls.get(3), Concurrency.LockResponse.class).key();
         assertThat(range("lock/").kvs()).extracting(KeyValue::key).containsExactly(winner);
@@ -123,29 +187,68 @@ class EtcdGatewayTest {
 
     @Test
     void anObserverSeesEachValueOfEachLeader() {
-        HttpCall observer = open(2, "/v3electionpb.Election/Observe", new Concurrency.LeaderRequest(text("vote"))).endRequest();
-        Concurrency.LeaderKey first = answer(campaign("a"), Concurrency.CampaignResponse.class).leader();
+        HttpCall observer =
+                open(
+                                2,
+                                "/v3electionpb.Election/Observe",
+                                new Concurrency.LeaderRequest(text("vote")))
+                        .endRequest();
+        Concurrency.LeaderKey first =
+                answer(campaign("a"), Concurrency.CampaignResponse.class).leader();
         HttpCall second = campaign("c");
-        answer(open(1, "/v3electionpb.Election/Proclaim", new Concurrency.ProclaimRequest(first, text("b"))).endRequest(), Header.Only.class);
-        answer(open(1, "/v3electionpb.Election/Resign", new Concurrency.ResignRequest(first)).endRequest(), Header.Only.class);
+        answer(
+                open(
+                                1,
+                                "/v3electionpb.Election/Proclaim",
+                                new Concurrency.ProclaimRequest(first, text("b")))
+                        .endRequest(),
+                Header.Only.class);
+        answer(
+                open(1, "/v3electionpb.Election/Resign", new Concurrency.ResignRequest(first))
+                        .endRequest(),
+                Header.Only.class);
         cluster.runUntil(() -> second.isOver() && observer.messages().size() == 3);
-        assertThat(observer.messages()).extracting(each -> Objects.requireNonNull(Protobuf.decode(Concurrency.LeaderResponse.class, each).kv()).value().utf8())
+        assertThat(observer.messages())
+                .extracting(each ->
+                        Objects.requireNonNull(
+                                        Protobuf.decode(Concurrency.LeaderResponse.class, each)
+                                                .kv())
+                                .value()
+                                .utf8())
                 .containsExactly("a", "b", "c");
     }
 
     private HttpCall campaign(String value) {
-        return open(1, "/v3electionpb.Election/Campaign", new Concurrency.CampaignRequest(text("vote"), grant(60), text(value))).endRequest();
+        return open(
+                        1,
+                        "/v3electionpb.Election/Campaign",
+                        new Concurrency.CampaignRequest(text("vote"), grant(60), text(value)))
+                .endRequest();
     }
 
     @Test
     void badRequestsGetEtcdsErrors() {
-        assertThat(errorOfPut(Bytes.wrap(new byte[] {10, 9}))).isEqualTo("13 grpc: error unmarshalling request: unexpected EOF");
-        assertThat(errorOfPut(Protobuf.encode(Kv.PutRequest.of(text("k"), Bytes.wrap(new byte[1_600_000]), 0)))).isEqualTo("3 etcdserver: request is too large");
-        assertThat(errorOfPut(Bytes.wrap(new byte[2_100_000]))).isEqualTo("8 grpc: received message larger than max (2100000 vs. 2097152)");
+        assertThat(errorOfPut(Bytes.wrap(new byte[] {10, 9})))
+                .isEqualTo("13 grpc: error unmarshalling request: unexpected EOF");
+        assertThat(
+                        errorOfPut(
+                                Protobuf.encode(
+                                        Kv.PutRequest.of(
+                                                text("k"), Bytes.wrap(new byte[1_600_000]), 0))))
+                .isEqualTo("3 etcdserver: request is too large");
+        assertThat(errorOfPut(Bytes.wrap(new byte[2_100_000])))
+                .isEqualTo("8 grpc: received message larger than max (2100000 vs. 2097152)");
     }
 
     private String errorOfPut(Bytes message) {
-        HttpCall call = cluster.await(cluster.gateways().grpc(1, "/etcdserverpb.KV/Put", List.of()).sendMessage(message).endRequest());
-        return call.field("grpc-status").orElseThrow() + " " + call.field("grpc-message").orElseThrow();
+        HttpCall call =
+                cluster.await(
+                        cluster.gateways()
+                                .grpc(1, "/etcdserverpb.KV/Put", List.of())
+                                .sendMessage(message)
+                                .endRequest());
+        return call.field("grpc-status").orElseThrow()
+                + " "
+                + call.field("grpc-message").orElseThrow();
     }
 }

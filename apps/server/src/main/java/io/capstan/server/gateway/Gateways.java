@@ -2,6 +2,7 @@ package io.capstan.server.gateway;
 
 import io.capstan.cql.CqlGateway;
 import io.capstan.dynamo.DynamoGateway;
+import io.capstan.etcd.EtcdGateway;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import java.util.Optional;
@@ -16,7 +17,7 @@ final class Gateways {
 
             case CQL -> Optional.of(new CqlGateway(node));
 
-            case ETCD -> Optional.empty();
+            case ETCD -> Optional.of(new EtcdGateway(node));
         };
     }
 }

@@ -54,6 +54,7 @@ public final class Keyspace {
     private final List<Consumer<Status>> awaitingTable = new ArrayList<>();
     private final List<Runnable> replacementListeners = new ArrayList<>();
     private @Nullable TableId table;
+    private @Nullable ShardDescriptor shard;
     private long seenRevision;
     private long seenIndex;
 
@@ -70,6 +71,13 @@ public final class Keyspace {
         TableId found = node.view().table(TABLE).map(TableEntry::id).orElse(null);
         boolean isReplaced = table != null && !table.equals(found);
         table = found;
+        shard =
+                found == null
+                        ? null
+                        : node.view().shards(found).stream()
+                                .filter(each -> each.range().contains(RowKeys.ALL.from()))
+                                .findFirst()
+                                .orElse(null);
         if (!isReplaced) return;
         seenRevision = seenIndex = 0;
         replacementListeners.forEach(Runnable::run);
@@ -117,14 +125,11 @@ public final class Keyspace {
     }
 
     public Optional<ShardDescriptor> shard() {
-        if (table == null) return Optional.empty();
-        return node.view().shards(table).stream()
-                .filter(shard -> shard.range().contains(RowKeys.ALL.from()))
-                .findFirst();
+        return Optional.ofNullable(shard);
     }
 
     public Optional<NodeId> leader() {
-        return shard().flatMap(shard -> node.view().leader(shard.shard()));
+        return shard().flatMap(each -> node.view().leader(each.shard()));
     }
 
     /// The highest revision that this node has told any client.
@@ -142,8 +147,9 @@ public final class Keyspace {
                 node.view().clusterId().value(), node.view().self().value(), revision, term());
     }
 
+    /// Clients take a term of 0 for an error.
     public long term() {
-        return 1;
+        return shard == null ? 1 : Math.max(1, node.view().term(shard.shard()));
     }
 
     public void run(Call call, Step step, Record request, Consumer<Answer> then) {

@@ -1,6 +1,19 @@
 package io.capstan.gatewaysim.etcd;
 
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.random.Randomness;
+import io.capstan.etcd.message.Keys;
+import io.capstan.etcd.message.Kv;
 import io.capstan.gatewaysim.etcd.EtcdClients.Reply;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.swarm.TableSpec;
+import io.capstan.sim.workload.ClientLoad;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Clients of etcd's API: [KeyClients], [LeaseClients] and four [WatchClient]s. At the end every
 /// lease must expire, and every watch must reach the last revision.
@@ -16,7 +29,8 @@ final class EtcdLoad implements ClientLoad {
     private boolean isStopped;
 
     /// What exists once the nodes run.
-    private record Parts(EtcdClients clients, KeyClients keys, LeaseClients leases, List<WatchClient> watches) {}
+    private record Parts(
+            EtcdClients clients, KeyClients keys, LeaseClients leases, List<WatchClient> watches) {}
 
     EtcdLoad(ExternalWorkload.Run run) {
         this.run = run;
@@ -34,7 +48,8 @@ final class EtcdLoad implements ClientLoad {
         var history = new ObservedHistory(clients);
         var keys = new KeyClients(clients, history);
         List<WatchClient> watches = new ArrayList<>();
-        for (Keys watched : List.of(Keys.ALL, Keys.ALL, KeyClients.KEYS, Keys.only(KeyClients.key(0))))
+        for (Keys watched :
+                List.of(Keys.ALL, Keys.ALL, KeyClients.KEYS, Keys.only(KeyClients.key(0))))
             watches.add(new WatchClient(clients, history, keys, watched, watches.isEmpty()));
         parts = new Parts(clients, keys, new LeaseClients(clients, history), watches);
     }
@@ -63,12 +78,23 @@ final class EtcdLoad implements ClientLoad {
             boolean overlaps = open++ > 0;
             int kind = random.below(100);
             started++;
-            parts().clients.after(random.below(20), () -> act(kind, reply -> {
-                open--;
-                run.counts().transactionEnded(kind < 20, reply.result(), overlaps);
-            }));
+            parts().clients
+                    .after(
+                            random.below(20),
+                            () ->
+                                    act(
+                                            kind,
+                                            reply -> {
+                                                open--;
+                                                run.counts()
+                                                        .transactionEnded(
+                                                                kind < 20,
+                                                                reply.result(),
+                                                                overlaps);
+                                            }));
         }
-        if (random.chance(0.1)) parts().clients.after(random.below(40), parts().clients.gateways::cutOne);
+        if (random.chance(0.1))
+            parts().clients.after(random.below(40), parts().clients.gateways::cutOne);
     }
 
     private void act(int kind, Consumer<Reply<?>> then) {
@@ -98,11 +124,17 @@ final class EtcdLoad implements ClientLoad {
 
     @Override
     public void readAllKeys(Runnable done) {
-        parts().keys.read(0, reply -> {
-            Kv.RangeResponse all = reply.answer();
-            if (all == null || all.kvs().stream().anyMatch(kv -> kv.lease() != 0)) parts().clients.after(500, () -> readAllKeys(done));
-            else awaitWatches(new ArrayList<>(parts().watches), reply.revision(), done);
-        });
+        parts().keys
+                .read(
+                        0,
+                        reply -> {
+                            Kv.RangeResponse all = reply.answer();
+                            if (all == null || all.kvs().stream().anyMatch(kv -> kv.lease() != 0))
+                                parts().clients.after(500, () -> readAllKeys(done));
+                            else
+                                awaitWatches(
+                                        new ArrayList<>(parts().watches), reply.revision(), done);
+                        });
     }
 
     private void awaitWatches(List<WatchClient> behind, long revision, Runnable done) {

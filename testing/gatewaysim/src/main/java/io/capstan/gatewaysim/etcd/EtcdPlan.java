@@ -1,5 +1,17 @@
 package io.capstan.gatewaysim.etcd;
 
+import io.capstan.etcd.call.Keyspace;
+
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.trace.CoverageMark;
+import io.capstan.etcd.keyspace.KeyspaceProgram;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.swarm.CampaignOverrides;
+import io.capstan.sim.swarm.SimulationConfig;
+import io.capstan.sim.swarm.TableSpec;
+import io.capstan.sim.workload.ClientLoad;
+import java.util.List;
+
 /// The workload `etcd` ([EtcdLoad]).
 public record EtcdPlan() implements ExternalWorkload {
     public static final String NAME = "etcd";
@@ -19,7 +31,10 @@ public record EtcdPlan() implements ExternalWorkload {
     @Override
     public List<TableSpec> tables(SimulationConfig drawn) {
         int replicas = drawn.tables().getFirst().policy().replicas();
-        return List.of(new TableSpec(Keyspace.TABLE, 1, replicas).withOptions(CampaignOverrides.parseOptions("partitioning=prefix,shards=1")));
+        return List.of(
+                new TableSpec(Keyspace.TABLE, 1, replicas)
+                        .withOptions(
+                                CampaignOverrides.parseOptions("partitioning=prefix,shards=1")));
     }
 
     @Override
