@@ -7,7 +7,6 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
-import io.capstan.sqlsim.SqlPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -42,7 +41,7 @@ public final class MutantProbe {
         CampaignOverrides terms =
                 workload.isEmpty()
                         ? CampaignOverrides.of(policy, level).withReshard(reshard)
-                        : SqlPlan.withWorkload(
+                        : Workloads.add(
                                 CampaignOverrides.ofPolicy(policy).withReshard(reshard),
                                 workload,
                                 level);

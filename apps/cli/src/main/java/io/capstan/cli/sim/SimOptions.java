@@ -1,6 +1,7 @@
 package io.capstan.cli.sim;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.mutation.Workloads;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;
@@ -10,7 +11,6 @@ import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulatedProtocol;
 import io.capstan.sim.swarm.WorkloadOptions;
-import io.capstan.sqlsim.SqlPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -97,7 +97,7 @@ final class SimOptions {
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
-                            + " 'programs' for shard programs;"
+                            + " 'programs' for shard programs; 'dynamodb' for that gateway;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"
@@ -201,7 +201,7 @@ final class SimOptions {
     private CampaignOverrides planOverrides() {
         try {
             CampaignOverrides terms =
-                    SqlPlan.withWorkload(
+                    Workloads.add(
                             CampaignOverrides.of(policy, level)
                                     .withClaim(claim)
                                     .withAlter(alter)

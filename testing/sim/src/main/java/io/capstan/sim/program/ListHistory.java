@@ -3,10 +3,12 @@ package io.capstan.sim.program;
 import io.capstan.core.Bytes;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /// What clients have learned of the list in one partition, and its laws.
 ///
@@ -14,7 +16,7 @@ import java.util.TreeSet;
 /// 2. An operation sees all elements that were known when it began.
 /// 3. A number that was refused, or whose deadline was cancelled, is never there.
 /// 4. A deadline runs, and not before its time.
-final class ListHistory {
+public final class ListHistory {
     final Bytes partition;
 
     private final ExternalWorkload.Run run;
@@ -26,17 +28,17 @@ final class ListHistory {
     /// The times of the deadlines that were set, and that nobody has tried to cancel.
     private final TreeMap<Long, Long> deadlines = new TreeMap<>();
 
-    ListHistory(ExternalWorkload.Run run, Bytes partition) {
+    public ListHistory(ExternalWorkload.Run run, Bytes partition) {
         this.run = run;
         this.partition = partition;
     }
 
-    long knownLength() {
+    public long knownLength() {
         return numberAt.isEmpty() ? 0 : numberAt.lastKey() + 1;
     }
 
     /// `lengthBefore`: the known length when the operation began.
-    void appended(long number, long position, long lengthBefore) {
+    public void appended(long number, long position, long lengthBefore) {
         require(
                 position >= lengthBefore,
                 number
@@ -48,14 +50,14 @@ final class ListHistory {
         seen(number, position);
     }
 
-    void hadNoEffect(long number) {
+    public void hadNoEffect(long number) {
         withoutEffect.add(number);
         require(
                 !positionOf.containsKey(number),
                 number + " was said to have had no effect, but is in the list");
     }
 
-    void isUnknown(long number) {
+    public void isUnknown(long number) {
         unknown.add(number);
     }
 
@@ -84,13 +86,14 @@ final class ListHistory {
         require(
                 length == elements,
                 "a read found the length " + length + " and " + elements + " elements");
-        require(
-                length >= lengthBefore,
-                "a read found " + length + " elements, but " + lengthBefore + " were known");
+        found(
+                LongStream.range(0, elements)
+                        .mapToObj(i -> output.longAt((int) (1 + 2 * i) * Long.BYTES))
+                        .toList(),
+                lengthBefore);
         for (int position = 0; position < elements; position++) {
             long number = output.longAt((1 + 2 * position) * Long.BYTES);
             long millis = output.longAt((2 + 2 * position) * Long.BYTES);
-            seen(number, position);
             Long due = deadlines.get(number);
             if (due == null) continue;
             require(
@@ -98,6 +101,19 @@ final class ListHistory {
                     "the deadline of " + number + " ran at " + millis + " instead of " + due);
             run.marks().accept(ProgramsPlan.Mark.DEADLINE_RAN);
         }
+    }
+
+    /// A read has found the whole list.
+    public void found(List<Long> numbers, long lengthBefore) {
+        require(
+                numbers.size() >= lengthBefore,
+                "a read found "
+                        + numbers.size()
+                        + " elements, but "
+                        + lengthBefore
+                        + " were known");
+        for (int position = 0; position < numbers.size(); position++)
+            seen(numbers.get(position), position);
     }
 
     private void seen(long number, long position) {
@@ -117,6 +133,6 @@ final class ListHistory {
             run.violations()
                     .report(
                             ViolationCollector.LINEARIZABILITY,
-                            "in the list of partition " + partition + ", " + otherwise);
+                            "in the list " + partition + ", " + otherwise);
     }
 }

@@ -1,0 +1,15 @@
+package io.capstan.gatewaysim;
+
+import io.capstan.gatewaysim.dynamo.DynamoPlan;
+import io.capstan.sim.swarm.WorkloadPlan;
+import java.util.Optional;
+
+/// Finds the workloads of the gateways by their names.
+public final class GatewayWorkloads {
+    private GatewayWorkloads() {}
+
+    public static Optional<WorkloadPlan> named(String workload) {
+        if (workload.equals(DynamoPlan.NAME)) return Optional.of(new DynamoPlan());
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,50 @@
+package io.capstan.gatewaysim.dynamo;
+
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.serving.json.Json;
+import io.capstan.serving.json.library.JsonText;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a client has got for one request. `status` is 0 if the connection broke.
+record Reply(int status, Json.Obj body) {
+    boolean isDone() {
+        return status == 200;
+    }
+
+    boolean isUnknown() {
+        return status == 0 || status == 500;
+    }
+
+    /// The name of the error, without its namespace; empty for none.
+    String error() {
+        String type = text(body, "__type");
+        return type.substring(type.indexOf('#') + 1);
+    }
+
+    ClientOperation.Result result() {
+        if (isUnknown()) return ClientOperation.Result.UNKNOWN;
+        if (error().equals("ConditionalCheckFailedException"))
+            return ClientOperation.Result.MISMATCH;
+        return isDone() ? ClientOperation.Result.OK : ClientOperation.Result.REFUSED;
+    }
+
+    /// The member at the end of the path; null if one is missing.
+    static @Nullable Json at(@Nullable Json json, String... path) {
+        Json found = json;
+        for (String name : path) found = found instanceof Json.Obj object ? object.get(name) : null;
+        return found;
+    }
+
+    static String text(@Nullable Json json, String... path) {
+        return at(json, path) instanceof Json.Str(String value) ? value : "";
+    }
+
+    static List<Json> elements(@Nullable Json json, String... path) {
+        return at(json, path) instanceof Json.Arr(List<Json> elements) ? elements : List.of();
+    }
+
+    static String print(@Nullable Json json) {
+        return json == null ? "nothing" : JsonText.print(json).utf8();
+    }
+}
