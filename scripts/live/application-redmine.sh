@@ -11,7 +11,8 @@ mkdir -p instances/default/config
 echo "production: {adapter: postgresql, url: '$url'}" | tee config/database.yml >instances/default/config/database.yml
 echo 'gem "pg"' >Gemfile.local # Debian's Gemfile looks for adapters only in the installed configuration
 export RAILS_ENV=production REDMINE_LANG=en SECRET_KEY_BASE=test
-quietly bin/rake db:migrate redmine:load_default_data
+quietly bin/rake db:migrate
+quietly bin/rake redmine:load_default_data
 quietly bin/rails runner '
     User.current = User.find_by!(login: "admin")
     project = Project.create!(name: "Charts", identifier: "charts")

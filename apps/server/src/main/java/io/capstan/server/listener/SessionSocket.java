@@ -1,5 +1,6 @@
 package io.capstan.server.listener;
 
+import java.net.InetSocketAddress;
 import io.capstan.client.Requester;
 import io.capstan.core.trace.TraceContext;
 import java.util.Optional;
@@ -17,6 +18,11 @@ public interface SessionSocket {
     /// Who is charged for the session's requests.
     default Requester requester() {
         return Requester.FOREGROUND;
+    }
+
+    /// Where the client has reached this node; the port is 0 if that is not known.
+    default InetSocketAddress localAddress() {
+        return new InetSocketAddress(0);
     }
 
     /// 0 if it is not known.

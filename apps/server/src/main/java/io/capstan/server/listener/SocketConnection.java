@@ -137,6 +137,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
         return !handler.input().isEmpty();
     }
 
+    @Override
     public InetSocketAddress localAddress() {
         return channel.localAddress();
     }

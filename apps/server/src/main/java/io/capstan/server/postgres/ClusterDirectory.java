@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import java.net.InetSocketAddress;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.sql.activity.SessionActivity;
@@ -25,6 +26,19 @@ record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, S
     @Override
     public StatementDirectory statements() {
         return new ClusterStatements(local.statements(), peers);
+    }
+
+    @Override
+    public Endpoint client() {
+        return new Endpoint(caller.address(), socket.clientPort());
+    }
+
+    @Override
+    public Endpoint server() {
+        InetSocketAddress own = socket.localAddress();
+        return own.getPort() == 0
+                ? Endpoint.UNKNOWN
+                : new Endpoint(own.getAddress().getHostAddress(), own.getPort());
     }
 
     @Override

@@ -14,6 +14,20 @@ public interface SessionDirectory {
 
     StatementDirectory statements();
 
+    /// The calling session's end of its connection.
+    default Endpoint server() {
+        return Endpoint.UNKNOWN;
+    }
+
+    default Endpoint client() {
+        return Endpoint.UNKNOWN;
+    }
+
+    /// One end of a connection.
+    record Endpoint(String address, int port) {
+        public static final Endpoint UNKNOWN = new Endpoint("", 0);
+    }
+
     List<SessionReport> sessions(boolean withLocks, WaitLimit limit, Consumer<String> warnings);
 
     Signal.Result send(Signal signal, WaitLimit limit, Consumer<String> warnings);

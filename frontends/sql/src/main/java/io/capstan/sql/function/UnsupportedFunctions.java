@@ -13,6 +13,9 @@ final class UnsupportedFunctions {
                             "xml\\w+|xpath\\w*",
                             "lo_\\w+",
                             "to_ascii",
+                            "\\w+_to_xml\\w*",
+                            "txid_\\w+|pg_current_snapshot|pg_xact_\\w+",
+                            "pg_\\w*(wal|replication|logical)_\\w+",
                             "gin_clean_pending_list|brin_(de)?summarize_\\w+"));
 
     private UnsupportedFunctions() {}

@@ -98,7 +98,10 @@ final class GrantGrammar {
         }
         // The words for the kinds can also be names of tables.
         if (!List.of("to", "from", ",", ".").contains(in.following().syntax())) {
-            in.refuseAny("a privilege on", "foreign", "large", "parameter", "tablespace");
+            if (in.at("foreign"))
+                throw in.unsupported("a privilege on a foreign server or data wrapper");
+            if (in.at("large")) throw in.unsupported("a privilege on a large object");
+            in.refuseAny("a privilege on", "parameter", "tablespace");
             if (in.atAny("function", "procedure", "routine", "type", "domain")) {
                 SchemaObjectKind kind = in.expectConstant(SchemaObjectKind.class);
                 return new AccessDdl.OfObjects(in.list(_ -> SchemaObjectGrammar.name(in, kind)));

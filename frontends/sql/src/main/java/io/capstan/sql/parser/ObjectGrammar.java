@@ -86,6 +86,7 @@ final class ObjectGrammar {
         String kind =
                 switch (in.syntax()) {
                     case "aggregate",
+                            "assertion",
                             "cast",
                             "collation",
                             "constraint",

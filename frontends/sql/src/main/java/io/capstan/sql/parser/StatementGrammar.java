@@ -1,7 +1,6 @@
 package io.capstan.sql.parser;
 
 import io.capstan.sql.syntax.Statement;
-import java.util.Locale;
 
 /// Chooses the grammar of a statement by its first word.
 final class StatementGrammar {
@@ -43,8 +42,9 @@ final class StatementGrammar {
             case "call" -> RoutineGrammar.call(in);
             case "checkpoint" -> CommandGrammar.checkpoint(in);
             case "cluster" -> CommandGrammar.cluster(in);
-            case "import", "load", "security" ->
-                    throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
+            case "import" -> throw in.unsupported("IMPORT FOREIGN SCHEMA");
+            case "load" -> throw in.unsupported("LOAD");
+            case "security" -> throw in.unsupported("SECURITY LABEL");
             default -> DmlGrammar.queryOrDml(in);
         };
     }

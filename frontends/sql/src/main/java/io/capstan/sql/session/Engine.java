@@ -36,6 +36,7 @@ import java.util.TreeMap;
 /// call it at once.
 public final class Engine {
     private final Environment environment;
+    private final long startMicros;
     private final CatalogCache catalogs = new CatalogCache();
     private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics = new StatisticsCache();
@@ -43,6 +44,7 @@ public final class Engine {
 
     public Engine(Environment environment) {
         this.environment = environment;
+        this.startMicros = environment.unixMicros();
     }
 
     /// Opens a session that reaches its data through `store`.
@@ -81,7 +83,8 @@ public final class Engine {
                         deadline,
                         roles,
                         activity,
-                        directory);
+                        directory,
+                        startMicros);
         var defaults = new ConnectionDefaults(context);
         StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());

@@ -70,6 +70,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final SessionAccess access;
     private final SessionActivity activity;
     private final SessionDirectory directory;
+    private final long nodeStartMicros;
     private final Optional<AccessPolicy> policy;
     private final MemoryAccounting accounting;
     private final Map<Keyspace, List<KvShards.Shard>> shards = new LinkedHashMap<>();
@@ -95,7 +96,9 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             StatementDeadline deadline,
             SessionRoles roles,
             SessionActivity activity,
-            SessionDirectory directory) {
+            SessionDirectory directory,
+            long nodeStartMicros) {
+        this.nodeStartMicros = nodeStartMicros;
         this.activity = activity;
         this.directory = directory;
         this.policy = roles.policy();
@@ -218,6 +221,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     SessionActivity activity() {
         return activity;
+    }
+
+    long nodeStartMicros() {
+        return nodeStartMicros;
     }
 
     SessionDirectory directory() {

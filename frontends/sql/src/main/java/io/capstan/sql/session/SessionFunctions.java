@@ -34,6 +34,7 @@ final class SessionFunctions {
                 registry.alias("uuid_generate_v4", "gen_random_uuid");
                 AdvisoryLockFunctions.register(registry.volatileResult());
                 ActivityFunctions.register(registry.volatileResult());
+                ConnectionFunctions.register(registry);
                 NotificationCommands.register(registry);
                 TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());

@@ -48,6 +48,7 @@ final class TransactionState {
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
     private @Nullable Long startMicros;
+    private @Nullable Long number;
 
     TransactionState(
             Database database,
@@ -112,6 +113,12 @@ final class TransactionState {
     long startMicros() {
         if (startMicros == null) startMicros = deadline.startMicros();
         return startMicros;
+    }
+
+    /// The value of `txid_current()`. A transaction gets it when it first `asks`.
+    @Nullable Long number(boolean asks) {
+        if (number == null && asks) number = database.newTransactionNumber();
+        return number;
     }
 
     void requireNotFailed() {
@@ -309,6 +316,7 @@ final class TransactionState {
     private void end(boolean committed) {
         status = TransactionStatus.IDLE;
         startMicros = null;
+        number = null;
         deferredChecks.close();
         deferredChecks = new DeferredChecks();
         savepoints.clear();

@@ -11,6 +11,8 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.table.transaction.DatabaseRename;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.type.BinaryFormat;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +32,18 @@ final class SizeFunctions {
         registry.scalar("pg_table_size(regclass) int8", a -> ofRelation(a, true, false));
         registry.scalar("pg_indexes_size(regclass) int8", a -> ofRelation(a, false, true));
         registry.scalar("pg_total_relation_size(regclass) int8", a -> ofRelation(a, true, true));
+        registry.scalar("pg_column_size(any) int4", SizeFunctions::ofValue);
         registry.scalar("pg_database_size(name) int8", a -> ofDatabase(session(a), a.text(0)));
         registry.scalar("pg_database_size(oid) int8", SizeFunctions::ofDatabaseWithOid);
+    }
+
+    /// A value of varying length counts with the four bytes of PostgreSQL's header.
+    private static long ofValue(Arguments a) {
+        SqlType type = a.type(0).isUnknown() ? SqlType.TEXT : a.type(0);
+        return type.length() > 0
+                ? type.length()
+                : Integer.BYTES
+                        + (long) BinaryFormat.encode(type, a.value(0), a.context()).length();
     }
 
     private static SystemSession session(Arguments a) {

@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SqlCatalog;
@@ -119,6 +120,22 @@ public final class Database {
     void endSchemaChange(SqlCatalog published) {
         publishedVersion = published.version();
         cache.offer(name, published);
+    }
+
+    /// A number for `txid_current()`, larger than all earlier ones. It follows the clock, so that a
+    /// restored database does not repeat those that its rows have.
+    public long newTransactionNumber() {
+        store.require(Feature.SQL_OBJECTS, "the number of a transaction");
+        return computeSeparately(transaction -> {
+            Bytes last =
+                    transaction.lock(
+                            keyspace,
+                            StorageKeys.TRANSACTION_NUMBER,
+                            KvTransaction.LockMode.EXCLUSIVE);
+            long next = Math.max(last == null ? 1 : last.longAt(0) + 1, unixMicros());
+            transaction.put(keyspace, StorageKeys.TRANSACTION_NUMBER, Bytes.ofLong(next));
+            return next;
+        });
     }
 
     private int reserveIds(KvTransaction transaction) {

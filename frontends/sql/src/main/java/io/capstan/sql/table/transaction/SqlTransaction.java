@@ -364,7 +364,7 @@ public final class SqlTransaction {
         return isolation == Isolation.READ_COMMITTED && !loadsInStatement;
     }
 
-    boolean writesOrLocks() {
+    public boolean writesOrLocks() {
         return dependencies.holdsRowLocks() || schemaChange != null || !checks.written().isEmpty();
     }
 

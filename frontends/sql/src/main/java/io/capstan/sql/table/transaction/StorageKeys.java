@@ -12,6 +12,7 @@ public final class StorageKeys {
     public static final Bytes CATALOG_ENTRIES = internal('e');
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes GARBAGE = internal('g');
+    static final Bytes TRANSACTION_NUMBER = internal('y');
     static final Bytes SETTINGS = internal('p');
     static final Bytes STATISTICS_SUMMARIES = internal('a');
     static final Bytes COLUMN_STATISTICS = internal('d');

@@ -1,0 +1,58 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.activity.SessionDirectory;
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.type.network.Inet;
+import io.capstan.sql.type.network.InetText;
+import io.capstan.sql.type.time.DateTimes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The functions with which triggers record who changed a row, and monitors ask about the node: the
+/// ends of the connection, the number of the transaction, and the node's start.
+final class ConnectionFunctions {
+    private ConnectionFunctions() {}
+
+    static void register(FunctionRegistry registry) {
+        FunctionRegistry stable = registry.stable();
+        stable.scalar("inet_client_addr() inet", call -> address(directory(call).client()));
+        stable.scalar("inet_client_port() int4", call -> port(directory(call).client()));
+        stable.scalar("inet_server_addr() inet", call -> address(directory(call).server()));
+        stable.scalar("inet_server_port() int4", call -> port(directory(call).server()));
+        for (String name : List.of("pg_postmaster_start_time", "pg_conf_load_time"))
+            stable.scalar(
+                    name + "() timestamptz",
+                    call ->
+                            DateTimes.fromUnixMicros(
+                                    SessionFunctions.context(call).nodeStartMicros()));
+        // They can commit, so neither a plan nor the event loop may call them.
+        for (String name : List.of("txid_current", "pg_current_xact_id")) {
+            registry.volatileResult()
+                    .scalar(
+                            name + "() int8",
+                            call -> SessionFunctions.context(call).state().number(true));
+            registry.volatileResult()
+                    .scalar(name + "_if_assigned() int8", ConnectionFunctions::numberIfAssigned);
+        }
+    }
+
+    private static @Nullable Long numberIfAssigned(Arguments call) {
+        TransactionState state = SessionFunctions.context(call).state();
+        SqlTransaction transaction = state.started();
+        return state.number(transaction != null && transaction.writesOrLocks());
+    }
+
+    private static SessionDirectory directory(Arguments call) {
+        return SessionFunctions.context(call).directory();
+    }
+
+    private static @Nullable Inet address(SessionDirectory.Endpoint end) {
+        return InetText.parse(end.address().replaceFirst("%.*", ""), false);
+    }
+
+    private static @Nullable Long port(SessionDirectory.Endpoint end) {
+        return end.port() == 0 ? null : Long.valueOf(end.port());
+    }
+}
