@@ -210,15 +210,14 @@ public final class StartCommand implements Callable<Integer> {
                                 + addressText(settings.admin())
                                 + " pid="
                                 + ProcessHandle.current().pid()
-                                + " sql="
-                                + Addresses.print(node.sqlAddress())
+                                
                                 + node.gatewayAddresses().entrySet().stream()
                                         .map(port ->
                                                 " "
                                                         + port.getKey().word()
                                                         + "="
                                                         + Addresses.print(port.getValue()))
-                                        .collect(Collectors.joining()));
+                                        .collect(Collectors.joining()) + " sql=" + Addresses.print(node.sqlAddress()));
         terminal.out().flush();
     }
 
