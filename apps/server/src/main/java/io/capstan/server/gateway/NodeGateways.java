@@ -105,7 +105,11 @@ public final class NodeGateways implements AutoCloseable {
                         ? new SecureUsers(kind, security.get(), local, host.id(), loop)
                         : new InsecureUsers(loop);
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
-        Gateways.of(node).ifPresent(port::start);
+        port.start(switch (kind) {
+            case DYNAMODB -> new DynamoGateway(node);
+            case CQL -> new CqlGateway(node);
+            case ETCD -> new EtcdGateway(node);
+        });
     }
 
     /// Where the gateways listen, once they do.
