@@ -179,7 +179,7 @@ public final class Capstan {
         verbs.put("recover", () -> new RecoverCommand(terminal));
         verbs.put("upgrade", () -> new UpgradeCommand(terminal));
         verbs.put("cert", () -> new CertCommand(terminal));
-        verbs.put("user", () -> new UserCommand(terminal));
+        verbs.put("user", () -> UserCommand.with(terminal));
         verbs.put("role", () -> new RoleCommand(terminal));
         verbs.put("grant", () -> GrantCommand.granting(terminal));
         verbs.put("revoke", () -> GrantCommand.revoking(terminal));

@@ -1,5 +1,7 @@
 package io.capstan.cli.security;
 
+import picocli.CommandLine;
+
 import io.capstan.cli.common.PasswordInput;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -17,7 +19,6 @@ import picocli.CommandLine.Parameters;
 /// `capstan user`: manages users. Only the verifier of a new password leaves this process.
 @Command(
         name = "user",
-        subcommands = KeyCommand.class,
         description = "Manages the users of a secure cluster.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
@@ -56,8 +57,12 @@ public final class UserCommand extends RoleSubcommands {
         }
     }
 
-    public UserCommand(Terminal terminal) {
+    private UserCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    public static CommandLine with(Terminal terminal) {
+        return new CommandLine(new UserCommand(terminal)).addSubcommand(new KeyCommand(terminal));
     }
 
     @Command(

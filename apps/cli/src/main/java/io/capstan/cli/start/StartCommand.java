@@ -210,14 +210,15 @@ public final class StartCommand implements Callable<Integer> {
                                 + addressText(settings.admin())
                                 + " pid="
                                 + ProcessHandle.current().pid()
-                                
                                 + node.gatewayAddresses().entrySet().stream()
                                         .map(port ->
                                                 " "
                                                         + port.getKey().word()
                                                         + "="
                                                         + Addresses.print(port.getValue()))
-                                        .collect(Collectors.joining()) + " sql=" + Addresses.print(node.sqlAddress()));
+                                        .collect(Collectors.joining())
+                                + " sql="
+                                + Addresses.print(node.sqlAddress()));
         terminal.out().flush();
     }
 

@@ -1,11 +1,10 @@
 package io.capstan.server.gateway;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.net.InetSocketAddress;
-
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.format.Feature;
+import io.capstan.cql.CqlGateway;
+import io.capstan.dynamo.DynamoGateway;
+import io.capstan.etcd.EtcdGateway;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
 import io.capstan.server.Addresses;
@@ -19,6 +18,7 @@ import io.capstan.serving.access.InsecureUsers;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.node.GatewayHost;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The gateways of one node, each on a port of the listener. A port refuses its clients until the
 /// cluster's version has gateways; it needs no restart then.
@@ -105,11 +106,12 @@ public final class NodeGateways implements AutoCloseable {
                         ? new SecureUsers(kind, security.get(), local, host.id(), loop)
                         : new InsecureUsers(loop);
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
-        port.start(switch (kind) {
-            case DYNAMODB -> new DynamoGateway(node);
-            case CQL -> new CqlGateway(node);
-            case ETCD -> new EtcdGateway(node);
-        });
+        port.start(
+                switch (kind) {
+                    case DYNAMODB -> new DynamoGateway(node);
+                    case CQL -> new CqlGateway(node);
+                    case ETCD -> new EtcdGateway(node);
+                });
     }
 
     /// Where the gateways listen, once they do.
