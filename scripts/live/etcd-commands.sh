@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# etcdctl's commands on three nodes, `check perf` included, and its users and roles on a secure node.
+# etcdctl's commands on three nodes, `check perf` included, and its users and roles there and on a secure node.
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/etcd/nodes.sh"
 
@@ -42,7 +42,7 @@ in_background observed elect captain --listen
 eventually grep -q '^ann$' observed
 said "keys, leases, locks and elections"
 
-says 'n1.*n2.*n3' member list
+says '(started, n[123].*){3}' member list
 says '(is healthy.*){3}' endpoint health --cluster
 says '(3\.5\.21.*){3}' endpoint status
 [ "$(ctl endpoint hashkv | cut -d, -f2 | sort -u | wc -l)" = 1 ] || fail "the hashes differ"
@@ -62,53 +62,65 @@ said "members, maintenance and a mirror"
 
 [ -n "${QUICK:-}" ] || says 'PASS$' check perf --auto-compact --auto-defrag
 [ -n "${QUICK:-}" ] || says 'PASS: Approximate' check datascale
-end_nodes && rm -rf n[123] && pid=() native=() etcd_port=() servers='' endpoints='' scheme=https
 
+root_says() { says "$1" --user root:first-words "${@:2}"; }
+ann_says() { says "$1" --user ann:her-words "${@:2}"; }
+users_and_roles() {
+    says 'user name is empty' get eu/1
+    says 'authentication failed' --user root:wrong get eu/1
+    root_says created user add ann:her-words
+    root_says 'already exists' user add ann:her-words
+    root_says created role add ann
+    root_says updated role grant-permission ann readwrite eu/ --prefix
+    root_says updated role grant-permission ann readwrite eu/de/ --prefix
+    root_says updated role grant-permission ann read motto
+    root_says updated role grant-permission ann read us/a us/m
+    root_says updated role grant-permission ann read us/m us/z
+    root_says granted user grant-role ann ann
+    root_says 'KV Read: .*prefix eu/.*motto.*us/a, us/m.*KV Write: .*prefix eu/' role get ann
+    root_says '^ann root$' user list
+    root_says '^ann( root)?$' role list
+    ann_says 'Roles: ann' user get ann
+    ann_says ^OK$ put eu/1 tea
+    ann_says '^$' get us/b us/y
+    ann_says 'permission denied' get us/ --prefix
+    ann_says 'permission denied' put motto onward
+    ann_says 'permission denied' get mottos
+    ann_says 'permission denied' watch eu/ --from-key
+    ann_says 'permission denied' user list
+    ann_says 'permission denied' compaction 2
+    ann_says '^held$' lock eu/berth echo held
+    printf '\nput eu/2 tea\n\nput asia/1 tea\n\n' | ann_says 'permission denied' txn
+    lease=$(ctl --user root:first-words lease grant 60 | cut -d' ' -f2)
+    root_says ^OK$ put asia/1 silk --lease "$lease"
+    ann_says 'permission denied' lease revoke "$lease"
+    root_says revoked role revoke-permission ann eu/de/ --prefix
+    ann_says ^OK$ put eu/de/1 tea
+    root_says revoked role revoke-permission ann eu/ --prefix
+    ann_says 'permission denied' get eu/1
+    root_says revoked user revoke-role ann ann
+    root_says deleted role delete ann
+    echo new-words | ann_says 'Password updated' user passwd ann --interactive=false
+    ann_says 'authentication failed' get eu/1
+    root_says deleted user delete ann
+    said "users and roles"
+}
+
+says 'root user does not exist' auth enable
+says 'User root created' user add root:first-words
+says 'Authentication Enabled' auth enable
+users_and_roles
+root_says 'Authentication Disabled' auth disable
+says '^eu/1 tea$' get eu/1
+says deleted user delete root
+
+end_nodes && rm -rf n[123] && pid=() native=() etcd_port=() servers='' endpoints='' scheme=https
 use_certificates
 export ETCDCTL_CACERT=$CAPSTAN_CERTS/ca.crt
 ETCDCTL_CERT=$CAPSTAN_CERTS/client.root.crt ETCDCTL_KEY=$CAPSTAN_CERTS/client.root.key founders=1 begin_etcd_nodes
 says 'User root created' --cert "$CAPSTAN_CERTS/client.root.crt" --key "$CAPSTAN_CERTS/client.root.key" user add root:first-words
-says 'user name is empty' get eu/1
-says 'authentication failed' --user root:wrong get eu/1
-root_says() { says "$1" --user root:first-words "${@:2}"; }
-ann_says() { says "$1" --user ann:her-words "${@:2}"; }
-root_says 'Authentication Enabled' auth enable
+users_and_roles
 root_says 'always requires a login' auth disable
 root_says created user add ann:her-words
-root_says 'already exists' user add ann:her-words
-root_says created role add ann
-root_says updated role grant-permission ann readwrite eu/ --prefix
-root_says updated role grant-permission ann readwrite eu/de/ --prefix
-root_says updated role grant-permission ann read motto
-root_says updated role grant-permission ann read us/a us/m
-root_says updated role grant-permission ann read us/m us/z
-root_says granted user grant-role ann ann
-root_says 'KV Read: .*prefix eu/.*motto.*us/a, us/m.*KV Write: .*prefix eu/' role get ann
-root_says '^ann root$' user list
-root_says '^ann$' role list
-ann_says 'Roles: ann' user get ann
-ann_says ^OK$ put eu/1 tea
-ann_says '^$' get us/b us/y
-ann_says 'permission denied' get us/ --prefix
-ann_says 'permission denied' put motto onward
-ann_says 'permission denied' get mottos
-ann_says 'permission denied' watch eu/ --from-key
-ann_says 'permission denied' user list
-ann_says 'permission denied' compaction 2
-ann_says '^held$' lock eu/berth echo held
-printf '\nput eu/2 tea\n\nput asia/1 tea\n\n' | ann_says 'permission denied' txn
-lease=$(ctl --user root:first-words lease grant 60 | cut -d' ' -f2)
-root_says ^OK$ put asia/1 silk --lease "$lease"
-ann_says 'permission denied' lease revoke "$lease"
 quietly "$capstan" grant read --table etcd.keys --prefix asia/ --to ann --server "$servers"
 ann_says '^asia/1 silk$' get asia/ --prefix
-root_says revoked role revoke-permission ann eu/de/ --prefix
-ann_says ^OK$ put eu/de/1 tea
-root_says revoked role revoke-permission ann eu/ --prefix
-ann_says 'permission denied' get eu/1
-root_says revoked user revoke-role ann ann
-root_says deleted role delete ann
-echo new-words | ann_says 'Password updated' user passwd ann --interactive=false
-ann_says 'authentication failed' get asia/1
-root_says deleted user delete ann
-said "users and roles"

@@ -54,7 +54,7 @@ quietly ctl put tide low
 quietly "$capstan" backup create backups --server "$servers"
 quietly ctl put tide high
 before=$(revision)
-quietly "$capstan" backup restore backups --table etcd.keys --replace --yes --server "$servers"
+quietly "$capstan" backup restore backups --table 'etcd.*' --replace --yes --server "$servers"
 [ "$(ctl get tide --print-value-only)" = low ] && [ "$(revision)" -gt "$before" ] || fail "the revision is $(revision) after $before"
 ! ctl watch tide --rev "$((before + 1))" >output 2>&1 && grep -q compacted output || fail "a watcher does not learn of the restore"
 quietly ctl put tide rising

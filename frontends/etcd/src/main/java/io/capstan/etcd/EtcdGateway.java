@@ -3,6 +3,7 @@ package io.capstan.etcd;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.auth.Accounts;
 import io.capstan.etcd.auth.Tokens;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
@@ -52,8 +53,9 @@ public final class EtcdGateway implements Gateway.OverHttp {
     public EtcdGateway(GatewayNode node) {
         this.node = node;
         keyspace = new Keyspace(node);
-        tokens = new Tokens(node);
-        methods = new Methods(keyspace, new Access(node.users()), tokens);
+        Accounts accounts = Accounts.of(node);
+tokens = new Tokens(node, accounts);
+        methods = new Methods(keyspace, accounts, tokens);
     }
 
     @Override
@@ -118,13 +120,19 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         void begin() {
             if (WITHOUT_LOGIN.contains(method.name())) open();
-            else tokens.identify(call, this::awaitKeyspace);
+            else tokens.identify(call, this::awaitKeyspace, this::refuse);
             call.read(
                     message -> pass(to -> to.request(decode(message), message)),
                     () -> pass(Method.Receiver::end));
         }
 
-        private void awaitKeyspace() {
+        /// Clients expect the refusal of a watch inside its stream, and log in again only then.
+private void refuse(EtcdError error) {
+ if (call.isOf("etcdserverpb.Watch")) open(() -> (_, _) -> WatchStream.refuse(call, 0, error.text()));
+ else call.close(error.status());
+}
+
+private void awaitKeyspace() {
             if (keyspace.exists()) {
                 if (call.requiresLeader() && keyspace.leader().isEmpty()) awaitLeader();
                 else open();
@@ -152,11 +160,13 @@ public final class EtcdGateway implements Gateway.OverHttp {
                     }));
         }
 
-        private void open() {
+        private void open() { open(() -> method.open().apply(call)); }
+
+private void open(Supplier<Method.Receiver<Q>> opened) {
             call.attempt(() -> {
                 if (method.shape() != Method.Shape.UNARY || WAITING.contains(method.name()))
                     keep(call);
-                receiver = method.open().apply(call);
+                receiver = opened.get();
             });
             early.forEach(Runnable::run);
             early.clear();

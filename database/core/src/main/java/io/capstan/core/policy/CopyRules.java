@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy from) {
 
     private static final String SQL_PREFIX = "sql.";
+    private static final String GATEWAY_TABLES = "(cql|dynamodb|etcd)[.-].*";
 
     /// Whether the table cannot get these options where it is.
     public boolean needsCopy(Map<String, String> changes) {
@@ -81,6 +82,13 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
                             + "', and this would "
                             + lost.get()
                             + "; create another SQL table, and fill it with INSERT ... SELECT",
+                    unchanged(changes));
+        if (table.matches(GATEWAY_TABLES)
+                && (changeForSql(to).isPresent() || from.keepsPrefixes() != to.keepsPrefixes()))
+            return new PolicyCheck.Refused(
+                    "a gateway keeps its rows in table '"
+                            + table
+                            + "', and relies on its partitioning and on how it orders writes",
                     unchanged(changes));
         List<String> notices = new ArrayList<>(accepted.notices());
         notices.addAll(notices(to));

@@ -16,26 +16,25 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Decides what the user of a call may do with the keys. Several permissions together can cover a
-/// range. A node without security allows everything.
+/// range.
 public final class Access {
     private static final Grant ADMINISTER = Grant.on(Privilege.ADMINISTER, Keyspace.TABLE);
 
-    private final Users users;
+    private final Accounts accounts;
 
     /// Each user's permissions in the order of their keys, as long as the roles are `roles`.
     private final Map<String, List<Permission>> byUser = new TreeMap<>();
 
     private Roles roles = Roles.INITIAL;
 
-    public Access(Users users) {
-        this.users = users;
+    public Access(Accounts accounts) {
+        this.accounts = accounts;
     }
 
     public boolean isUnrestricted(Call call) {
         return covers(call, Privilege.READ, Keys.ALL) && covers(call, Privilege.WRITE, Keys.ALL);
     }
 
-    /// A denial goes to the audit log.
     public boolean allows(Call call, Privilege privilege, Keys keys) {
         return covers(call, privilege, keys)
                 || has(call, RolePermissions.grant(privilege, Bytes.EMPTY));
@@ -47,7 +46,7 @@ public final class Access {
 
     /// For what names no key, such as a new lease.
     public void requireSome(Call call, Privilege privilege) {
-        if (users.isSecure()
+        if (accounts.requiresLogin()
                 && permissions(call).stream().noneMatch(each -> gives(each, privilege)))
             require(call, privilege, Keys.ALL);
     }
@@ -61,11 +60,11 @@ public final class Access {
     }
 
     private boolean has(Call call, Grant needed) {
-        return users.denial(call.user(), call.exchange().client(), needed).isEmpty();
+        return accounts.has(call, needed);
     }
 
     private boolean covers(Call call, Privilege privilege, Keys keys) {
-        if (!users.isSecure()) return true;
+        if (!accounts.requiresLogin()) return true;
         Bytes uncovered = keys.key();
         Bytes until = keys.until();
         for (Permission permission : permissions(call)) {
@@ -83,8 +82,8 @@ public final class Access {
 
     @SuppressWarnings("ReferenceEquality") // roles are immutable, and replaced when they change
     private List<Permission> permissions(Call call) {
-        if (roles != users.roles()) byUser.clear();
-        roles = users.roles();
+        if (roles != accounts.roles()) byUser.clear();
+        roles = accounts.roles();
         if (roles.user(call.user().name()).isEmpty()) return List.of();
         return byUser.computeIfAbsent(
                 call.user().name(),

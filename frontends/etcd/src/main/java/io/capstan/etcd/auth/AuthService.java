@@ -22,52 +22,46 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The service `Auth`, on Capstan's users and roles. It is on in a secure cluster, and off in
-/// others.
+/// The service `Auth`, on the users and roles of [Accounts].
 ///
 /// etcd allows a user and a role of one name, and Capstan does not. So a role that is added here
 /// gets the suffix `@etcd` in Capstan. Its role `root` may do everything.
-public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
+public record AuthService(Keyspace keyspace, Accounts accounts, Access access, Tokens tokens) {
     private static final String SUFFIX = "@etcd";
     private static final String ROOT = RoleNames.ROOT;
 
-    private Users users() {
-        return keyspace.node().users();
-    }
+    
 
     private Roles roles() {
-        return users().roles();
+        return accounts.roles();
     }
 
     public void enable(Call call, Header.Empty request, Bytes encoded) {
         requireRoot(call);
-        reply(call, request);
-    }
+Role root = roles().user(ROOT).orElseThrow(EtcdError.ROOT_USER_MISSING::exception);
+if (!rolesOf(root).contains(ROOT)) throw EtcdError.ROOT_ROLE_MISSING.exception();
+accounts.requireLogin(call, true, () -> reply(call, request)); }
 
     public void disable(Call call, Header.Empty request, Bytes encoded) {
-        if (users().isSecure()) throw refusal("a secure cluster always requires a login");
-        reply(call, request);
+        requireRoot(call);
+accounts.requireLogin(call, false, () -> reply(call, request));
     }
 
     public void status(Call call, Header.Empty request, Bytes encoded) {
-        reply(call, new Auth.StatusResponse(null, users().isSecure(), 1));
+        reply(call, new Auth.StatusResponse(null, accounts.requiresLogin(), 1));
     }
 
     public void authenticate(Call call, Auth.Credentials request, Bytes encoded) {
-        if (!users().isSecure()) throw EtcdError.AUTH_NOT_ENABLED.exception();
-        tokens.issue(
-                call,
-                request.name(),
-                request.password(),
-                token -> reply(call, new Auth.AuthenticateResponse(null, token)));
+        accounts.refresh(call, () -> call.attempt(() -> {
+if (!accounts.requiresLogin()) throw EtcdError.AUTH_NOT_ENABLED.exception(); tokens.issue(call, request.name(), request.password(), token -> reply(call, new Auth.AuthenticateResponse(null, token)));}));
     }
 
-    /// `root` always exists. Adding it sets its first password.
+    /// Adding a built-in `root` sets its first password.
     public void addUser(Call call, Auth.UserAddRequest request, Bytes encoded) {
         requireRoot(call);
         String name = request.name();
         if (name.isEmpty()) throw EtcdError.USER_EMPTY.exception();
-        boolean isNewRoot = name.equals(ROOT) && user(ROOT).password().isEmpty();
+        boolean isNewRoot = isBuiltIn(name) && user(ROOT).password().isEmpty();
         if (!isNewRoot && roles().find(name).isPresent()) throw EtcdError.USER_EXISTS.exception();
         RoleChange create =
                 isNewRoot
@@ -76,7 +70,7 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
         if (request.options() != null && request.options().noPassword())
             change(call, List.of(create));
         else
-            users().verifierOf(
+            accounts.verifierOf(call, 
                             request.password(),
                             verifier ->
                                     change(
@@ -92,8 +86,11 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
         reply(call, new Auth.RolesResponse(null, rolesOf(user(request.name()))));
     }
 
-    private static List<String> rolesOf(Role user) {
-        Stream<String> builtIn = user.name().equals(ROOT) ? Stream.of(ROOT) : Stream.empty();
+    private boolean isBuiltIn(String name) { return name.equals(ROOT) && accounts.hasBuiltInRoot(); }
+
+private boolean isIndispensable(String name) { return name.equals(ROOT) && accounts.requiresLogin(); }
+
+private List<String> rolesOf(Role user) { Stream<String> builtIn = isBuiltIn(user.name()) ? Stream.of(ROOT) : Stream.empty();
         return Stream.concat(builtIn, user.memberOf().stream().map(AuthService::shown))
                 .distinct()
                 .sorted()
@@ -109,7 +106,7 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     }
 
     private List<String> names(Call call, boolean ofUsers) {
-        if (!users().isSecure()) return List.of();
+        
         requireRoot(call);
         return roles().all().stream()
                 .filter(role -> role.canLogIn() == ofUsers)
@@ -121,14 +118,14 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
 
     public void deleteUser(Call call, Auth.NameRequest request, Bytes encoded) {
         requireRoot(call);
-        if (request.name().equals(ROOT)) throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
+        if (isIndispensable(request.name())) throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
         change(call, List.of(new RoleChange.Drop(user(request.name()).name(), false)));
     }
 
     public void changePassword(Call call, Auth.Credentials request, Bytes encoded) {
-        if (!users().isSecure() || !request.name().equals(call.user().name())) requireRoot(call);
+        if (!accounts.requiresLogin() || !request.name().equals(call.user().name())) requireRoot(call);
         String name = user(request.name()).name();
-        users().verifierOf(
+        accounts.verifierOf(call, 
                         request.password(),
                         verifier ->
                                 change(
@@ -143,8 +140,8 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
         String user = user(request.user()).name();
         boolean isNewRoot = request.role().equals(ROOT) && findRole(ROOT).isEmpty();
         List<RoleChange> changes =
-                new ArrayList<>(isNewRoot && !user.equals(ROOT) ? creation(ROOT) : List.of());
-        if (!isNewRoot || !user.equals(ROOT))
+                new ArrayList<>(isNewRoot && !isBuiltIn(user) ? creation(ROOT) : List.of());
+        if (!isNewRoot || !isBuiltIn(user))
             changes.add(
                     new RoleChange.AddMembership(
                             user, isNewRoot ? ROOT + SUFFIX : role(request.role()).name()));
@@ -153,7 +150,7 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
 
     public void revokeRole(Call call, Auth.RevokeRoleRequest request, Bytes encoded) {
         requireRoot(call);
-        if (request.name().equals(ROOT) && request.role().equals(ROOT))
+        if (isIndispensable(request.name()) && request.role().equals(ROOT))
             throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
         Role user = user(request.name());
         String role =
@@ -184,13 +181,13 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
                         .filter(user -> rolesOf(user).contains(request.role()))
                         .isPresent();
         if (!isOwn) requireRoot(call);
-        Role role = request.role().equals(ROOT) ? user(ROOT) : role(request.role());
+        Role role = isBuiltIn(request.role()) ? user(ROOT) : role(request.role());
         reply(call, new Auth.RoleResponse(null, RolePermissions.of(roles(), role)));
     }
 
     public void deleteRole(Call call, Auth.RoleRequest request, Bytes encoded) {
         requireRoot(call);
-        if (request.role().equals(ROOT)) throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
+        if (isIndispensable(request.role())) throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
         change(call, List.of(new RoleChange.Drop(role(request.role()).name(), false)));
     }
 
@@ -242,8 +239,7 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     }
 
     private void requireRoot(Call call) {
-        if (!users().isSecure())
-            throw refusal("an insecure cluster has no users; start its nodes with --certs");
+        
         access.require(call, Grant.EVERYTHING);
     }
 
@@ -252,18 +248,8 @@ public record AuthService(Keyspace keyspace, Access access, Tokens tokens) {
     }
 
     private void change(Call call, List<RoleChange> changes) {
-        if (changes.isEmpty()) {
-            reply(call, new Header.Empty());
-            return;
-        }
-        users().changeRoles(
-                        call.user(),
-                        call.exchange().client(),
-                        changes,
-                        outcome -> {
-                            if (outcome instanceof Outcome.Done) reply(call, new Header.Empty());
-                            else call.close(Keyspace.statusOf(outcome));
-                        });
+        Runnable reply = () -> reply(call, new Header.Empty());
+if (changes.isEmpty()) reply.run(); else accounts.change(call, changes, reply);
     }
 
     private void reply(Call call, Record response) {

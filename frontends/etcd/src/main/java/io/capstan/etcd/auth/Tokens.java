@@ -37,36 +37,42 @@ public final class Tokens {
     public record Login(int format, String user, Bytes salt, long endMillis) {}
 
     private final GatewayNode node;
+private final Accounts accounts;
     private final LinkedHashMap<String, Login> known = new LinkedHashMap<>();
 
-    public Tokens(GatewayNode node) {
+    public Tokens(GatewayNode node, Accounts accounts) {
+this.accounts = accounts;
         this.node = node;
     }
 
     /// Finds the call's user by its token, or else by its certificate, and then runs `then`.
-    public void identify(Call call, Runnable then) {
-        if (!node.users().isSecure()) {
+    public void identify(Call call, Runnable then, Consumer<EtcdError> refused) {
+        accounts.refresh(call, () -> identifyNow(call, then, refused));
+    }
+
+    private void identifyNow(Call call, Runnable then, Consumer<EtcdError> refused) {
+        if (!accounts.requiresLogin()) {
             then.run();
             return;
         }
         String token =
                 Optional.ofNullable(call.metadata("token")).orElse(call.metadata("authorization"));
         if (token == null || token.isEmpty()) {
-            Optional<User> certified = call.exchange().client().certifiedUser();
+            Optional<User> certified = accounts.certifiedUser(call);
             certified.ifPresent(call::identify);
             if (certified.isPresent()) then.run();
-            else call.close(EtcdError.USER_EMPTY.status());
+            else refused.accept(EtcdError.USER_EMPTY);
         } else if (known.containsKey(token)) {
-            accept(call, known.get(token), then);
+            accept(call, known.get(token), then, refused);
         } else {
-            lookUp(call, token, then);
+            lookUp(call, token, then, refused);
         }
     }
 
-    private void lookUp(Call call, String token, Runnable then) {
+    private void lookUp(Call call, String token, Runnable then, Consumer<EtcdError> refused) {
         Optional<TableEntry> table = node.view().table(TABLE);
         if (table.isEmpty()) {
-            call.close(EtcdError.INVALID_TOKEN.status());
+            refused.accept(EtcdError.INVALID_TOKEN);
             return;
         }
         node.cluster()
@@ -79,51 +85,37 @@ public final class Tokens {
                                     && done.result() instanceof Result.Rows found)) {
                                 call.close(Keyspace.statusOf(outcome));
                             } else if (found.rows().isEmpty()) {
-                                call.close(EtcdError.INVALID_TOKEN.status());
+                                refused.accept(EtcdError.INVALID_TOKEN);
                             } else {
                                 Login login =
                                         Protobuf.decode(
                                                 Login.class,
                                                 found.rows().getFirst().value().compact());
                                 remember(token, login);
-                                accept(call, login, then);
+                                accept(call, login, then, refused);
                             }
                         });
     }
 
-    private void accept(Call call, Login login, Runnable then) {
+    private void accept(Call call, Login login, Runnable then, Consumer<EtcdError> refused) {
         if (login.format() == FORMAT
                 && login.endMillis() > node.loop().wallMillis()
                 && saltOf(login.user()).equals(Optional.of(login.salt()))) {
             call.identify(new User(login.user()));
             then.run();
         } else {
-            call.close(EtcdError.INVALID_TOKEN.status());
+            refused.accept(EtcdError.INVALID_TOKEN);
         }
     }
 
     private Optional<Bytes> saltOf(String user) {
-        return node.users().roles().user(user).flatMap(Role::password).map(PasswordVerifier::salt);
+        return accounts.roles().user(user).flatMap(Role::password).map(PasswordVerifier::salt);
     }
 
     /// Checks the password, and passes a new token to `then`.
     void issue(Call call, String name, String password, Consumer<String> then) {
         Bytes salt = saltOf(name).orElse(Bytes.EMPTY);
-        call.exchange()
-                .client()
-                .logIn(
-                        name,
-                        password,
-                        user ->
-                                store(
-                                        call,
-                                        new Login(
-                                                FORMAT,
-                                                user.name(),
-                                                salt,
-                                                node.loop().wallMillis() + LIFE.toMillis()),
-                                        then),
-                        _ -> call.close(EtcdError.AUTH_FAILED.status()));
+        accounts.logIn(call, name, password, () -> store(call, new Login(FORMAT, name, salt, node.loop().wallMillis() + LIFE.toMillis()), then));
     }
 
     private void store(Call call, Login login, Consumer<String> then) {

@@ -68,7 +68,9 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
         user = identified;
     }
 
-    public boolean requiresLeader() {
+    public boolean isOf(String service) { return method.service().equals(service); }
+
+public boolean requiresLeader() {
         return "true".equals(metadata("hasleader"));
     }
 

@@ -66,7 +66,13 @@ public enum EtcdError {
         return new Status(code, text);
     }
 
-    public StatusException exception() {
+    /// How gRPC prints one of the errors that refuse a watch.
+public String text() {
+ String name = this == INVALID_TOKEN ? "Unauthenticated" : this == PERMISSION_DENIED ? "PermissionDenied" : "InvalidArgument";
+ return "rpc error: code = " + name + " desc = " + text;
+}
+
+public StatusException exception() {
         return new StatusException(status());
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.etcd.service;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.etcd.auth.Access;
+import io.capstan.etcd.auth.Accounts;
 import io.capstan.etcd.auth.AuthService;
 import io.capstan.etcd.auth.Tokens;
 import io.capstan.etcd.call.Call;
@@ -33,7 +34,8 @@ public final class Methods {
     private final Map<String, Method<?>> byJsonPath = new LinkedHashMap<>();
     private String service = "";
 
-    public Methods(Keyspace keyspace, Access access, Tokens tokens) {
+    public Methods(Keyspace keyspace, Accounts accounts, Tokens tokens) {
+Access access = new Access(accounts);
         Watchers watchers = new Watchers(keyspace);
         LeaseService leases = new LeaseService(keyspace, access);
         addKv(new KvService(keyspace, access, leases));
@@ -53,7 +55,7 @@ public final class Methods {
         addLeases(leases);
         addConcurrency(new ConcurrencyService(keyspace, watchers, access, leases));
         addCluster(new ClusterService(keyspace, access));
-        addAuth(new AuthService(keyspace, access, tokens));
+        addAuth(new AuthService(keyspace, accounts, access, tokens));
     }
 
     public @Nullable Method<?> ofGrpc(String path) {
@@ -363,7 +365,7 @@ public final class Methods {
             Class<? extends Record> response,
             Shape shape,
             Function<Call, Method.Receiver<Q>> open) {
-        Method<Q> method = new Method<>(name, request, response, shape, open);
+        Method<Q> method = new Method<>(service, name, request, response, shape, open);
         byGrpcPath.put("/" + service + "/" + name, method);
         for (String path : jsonPaths.split(" ", -1))
             for (String version : JSON_VERSIONS) byJsonPath.put(version + path, method);

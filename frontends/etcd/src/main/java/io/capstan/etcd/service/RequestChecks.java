@@ -21,7 +21,7 @@ final class RequestChecks {
     private static final int MAX_OPERATIONS = 128;
 
     /// etcd's 1.5 MiB for a write, less what its own log adds.
-    private static final int MAX_WRITE_BYTES = (3 << 19) - 17;
+    private static final int MAX_WRITE_BYTES = (3 << 19) - 20;
 
     private RequestChecks() {}
 

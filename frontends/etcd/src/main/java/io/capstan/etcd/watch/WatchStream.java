@@ -109,9 +109,7 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
     private void create(CreateRequest request, long revision, long compacted) {
         String refusal = refusal(request);
         if (refusal != null) {
-            call.send(
-                    revision,
-                    new WatchResponse(null, ALL_WATCHES, true, true, 0, refusal, false, List.of()));
+            refuse(call, revision, refusal);
             return;
         }
         long start = request.startRevision() == 0 ? revision + 1 : request.startRevision();
@@ -135,7 +133,7 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
     }
 
     private @Nullable String refusal(CreateRequest request) {
-        if (!mayRead.test(request.keys())) return denial();
+        if (!mayRead.test(request.keys())) return EtcdError.PERMISSION_DENIED.text();
         if (request.keys().isEmpty()) return "mvcc: watcher range is empty";
         if (request.watchId() != 0 && watches.containsKey(request.watchId()))
             return "mvcc: duplicate watch ID provided on the WatchStream";
@@ -144,10 +142,8 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
                 : "capstan: a stream holds at most " + MAX_WATCHES + " watches";
     }
 
-    private static String denial() {
-        return "rpc error: code = PermissionDenied desc = "
-                + EtcdError.PERMISSION_DENIED.status().message();
-    }
+    public static void refuse(Call call, long revision, String reason) {
+call.send(revision, new WatchResponse(null, ALL_WATCHES, true, true, 0, reason, false, List.of())); }
 
     private long freeId() {
         while (watches.containsKey(nextId)) nextId++;
@@ -192,7 +188,7 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
                             && watch.phase == Watcher.Phase.IN_STEP
                             && watch.next <= revision + 1;
             watch.hasSent = false;
-            if (!mayRead.test(watch.keys)) watch.cancel(revision, 0, denial());
+            if (!mayRead.test(watch.keys)) watch.cancel(revision, 0, EtcdError.PERMISSION_DENIED.text());
             else if (isQuiet && watch.request.progressNotify() && call.isWritable())
                 sendProgress(watch.id, revision);
         }
