@@ -49,6 +49,7 @@ programs      2  300 raft --ops 300 --reshard --workload programs
 programs      2   20 paxos --ops 300 --reshard --workload programs
 programs      2   20 primary_backup --ops 300 --reshard --workload programs --policy ack=sync
 dynamodb      2  300 raft --ops 150 --reshard --workload dynamodb
+etcd          2  300 raft --ops 150 --workload etcd
 copy          2   25 raft --ops 150 --workload copy
 regions       3   30 raft --ops 300 --workload regions
 overload      2   25 raft --ops 200 --workload overload

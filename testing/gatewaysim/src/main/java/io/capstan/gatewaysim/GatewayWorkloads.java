@@ -10,6 +10,7 @@ public final class GatewayWorkloads {
 
     public static Optional<WorkloadPlan> named(String workload) {
         if (workload.equals(DynamoPlan.NAME)) return Optional.of(new DynamoPlan());
+        if (workload.equals(EtcdPlan.NAME)) return Optional.of(new EtcdPlan());
         return Optional.empty();
     }
 }
