@@ -2,7 +2,6 @@ package io.capstan.etcd;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.etcd.auth.Access;
 import io.capstan.etcd.auth.Accounts;
 import io.capstan.etcd.auth.Tokens;
 import io.capstan.etcd.call.Call;
@@ -15,6 +14,7 @@ import io.capstan.etcd.message.Status;
 import io.capstan.etcd.message.StatusException;
 import io.capstan.etcd.service.Methods;
 import io.capstan.etcd.service.Pages;
+import io.capstan.etcd.watch.WatchStream;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.http.GrpcCall;
@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves etcd's v3 API on one node. It finds the method of a request, and starts the call once it
@@ -54,7 +55,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
         this.node = node;
         keyspace = new Keyspace(node);
         Accounts accounts = Accounts.of(node);
-tokens = new Tokens(node, accounts);
+        tokens = new Tokens(node, accounts);
         methods = new Methods(keyspace, accounts, tokens);
     }
 
@@ -127,12 +128,13 @@ tokens = new Tokens(node, accounts);
         }
 
         /// Clients expect the refusal of a watch inside its stream, and log in again only then.
-private void refuse(EtcdError error) {
- if (call.isOf("etcdserverpb.Watch")) open(() -> (_, _) -> WatchStream.refuse(call, 0, error.text()));
- else call.close(error.status());
-}
+        private void refuse(EtcdError error) {
+            if (call.isOf("etcdserverpb.Watch"))
+                open(() -> (_, _) -> WatchStream.refuse(call, 0, error.text()));
+            else call.close(error.status());
+        }
 
-private void awaitKeyspace() {
+        private void awaitKeyspace() {
             if (keyspace.exists()) {
                 if (call.requiresLeader() && keyspace.leader().isEmpty()) awaitLeader();
                 else open();
@@ -160,9 +162,11 @@ private void awaitKeyspace() {
                     }));
         }
 
-        private void open() { open(() -> method.open().apply(call)); }
+        private void open() {
+            open(() -> method.open().apply(call));
+        }
 
-private void open(Supplier<Method.Receiver<Q>> opened) {
+        private void open(Supplier<Method.Receiver<Q>> opened) {
             call.attempt(() -> {
                 if (method.shape() != Method.Shape.UNARY || WAITING.contains(method.name()))
                     keep(call);

@@ -1,6 +1,7 @@
 package io.capstan.gatewaysim;
 
 import io.capstan.gatewaysim.dynamo.DynamoPlan;
+import io.capstan.gatewaysim.etcd.EtcdPlan;
 import io.capstan.sim.swarm.WorkloadPlan;
 import java.util.Optional;
 

@@ -9,7 +9,6 @@ import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.Auth.Permission;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Keys;
-import io.capstan.serving.access.Users;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,6 @@ import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
-import io.capstan.core.request.Outcome;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.Auth;
@@ -16,7 +15,6 @@ import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.message.StatusException;
-import io.capstan.serving.access.Users;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,21 +28,20 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
     private static final String SUFFIX = "@etcd";
     private static final String ROOT = RoleNames.ROOT;
 
-    
-
     private Roles roles() {
         return accounts.roles();
     }
 
     public void enable(Call call, Header.Empty request, Bytes encoded) {
         requireRoot(call);
-Role root = roles().user(ROOT).orElseThrow(EtcdError.ROOT_USER_MISSING::exception);
-if (!rolesOf(root).contains(ROOT)) throw EtcdError.ROOT_ROLE_MISSING.exception();
-accounts.requireLogin(call, true, () -> reply(call, request)); }
+        Role root = roles().user(ROOT).orElseThrow(EtcdError.ROOT_USER_MISSING::exception);
+        if (!rolesOf(root).contains(ROOT)) throw EtcdError.ROOT_ROLE_MISSING.exception();
+        accounts.requireLogin(call, true, () -> reply(call, request));
+    }
 
     public void disable(Call call, Header.Empty request, Bytes encoded) {
         requireRoot(call);
-accounts.requireLogin(call, false, () -> reply(call, request));
+        accounts.requireLogin(call, false, () -> reply(call, request));
     }
 
     public void status(Call call, Header.Empty request, Bytes encoded) {
@@ -52,8 +49,21 @@ accounts.requireLogin(call, false, () -> reply(call, request));
     }
 
     public void authenticate(Call call, Auth.Credentials request, Bytes encoded) {
-        accounts.refresh(call, () -> call.attempt(() -> {
-if (!accounts.requiresLogin()) throw EtcdError.AUTH_NOT_ENABLED.exception(); tokens.issue(call, request.name(), request.password(), token -> reply(call, new Auth.AuthenticateResponse(null, token)));}));
+        accounts.refresh(
+                call,
+                () ->
+                        call.attempt(() -> {
+                            if (!accounts.requiresLogin())
+                                throw EtcdError.AUTH_NOT_ENABLED.exception();
+                            tokens.issue(
+                                    call,
+                                    request.name(),
+                                    request.password(),
+                                    token ->
+                                            reply(
+                                                    call,
+                                                    new Auth.AuthenticateResponse(null, token)));
+                        }));
     }
 
     /// Adding a built-in `root` sets its first password.
@@ -70,15 +80,16 @@ if (!accounts.requiresLogin()) throw EtcdError.AUTH_NOT_ENABLED.exception(); tok
         if (request.options() != null && request.options().noPassword())
             change(call, List.of(create));
         else
-            accounts.verifierOf(call, 
-                            request.password(),
-                            verifier ->
-                                    change(
-                                            call,
-                                            List.of(
-                                                    create,
-                                                    new RoleChange.SetPassword(
-                                                            name, Optional.of(verifier)))));
+            accounts.verifierOf(
+                    call,
+                    request.password(),
+                    verifier ->
+                            change(
+                                    call,
+                                    List.of(
+                                            create,
+                                            new RoleChange.SetPassword(
+                                                    name, Optional.of(verifier)))));
     }
 
     public void getUser(Call call, Auth.NameRequest request, Bytes encoded) {
@@ -86,11 +97,16 @@ if (!accounts.requiresLogin()) throw EtcdError.AUTH_NOT_ENABLED.exception(); tok
         reply(call, new Auth.RolesResponse(null, rolesOf(user(request.name()))));
     }
 
-    private boolean isBuiltIn(String name) { return name.equals(ROOT) && accounts.hasBuiltInRoot(); }
+    private boolean isBuiltIn(String name) {
+        return name.equals(ROOT) && accounts.hasBuiltInRoot();
+    }
 
-private boolean isIndispensable(String name) { return name.equals(ROOT) && accounts.requiresLogin(); }
+    private boolean isIndispensable(String name) {
+        return name.equals(ROOT) && accounts.requiresLogin();
+    }
 
-private List<String> rolesOf(Role user) { Stream<String> builtIn = isBuiltIn(user.name()) ? Stream.of(ROOT) : Stream.empty();
+    private List<String> rolesOf(Role user) {
+        Stream<String> builtIn = isBuiltIn(user.name()) ? Stream.of(ROOT) : Stream.empty();
         return Stream.concat(builtIn, user.memberOf().stream().map(AuthService::shown))
                 .distinct()
                 .sorted()
@@ -106,7 +122,7 @@ private List<String> rolesOf(Role user) { Stream<String> builtIn = isBuiltIn(use
     }
 
     private List<String> names(Call call, boolean ofUsers) {
-        
+
         requireRoot(call);
         return roles().all().stream()
                 .filter(role -> role.canLogIn() == ofUsers)
@@ -123,16 +139,16 @@ private List<String> rolesOf(Role user) { Stream<String> builtIn = isBuiltIn(use
     }
 
     public void changePassword(Call call, Auth.Credentials request, Bytes encoded) {
-        if (!accounts.requiresLogin() || !request.name().equals(call.user().name())) requireRoot(call);
+        if (!accounts.requiresLogin() || !request.name().equals(call.user().name()))
+            requireRoot(call);
         String name = user(request.name()).name();
-        accounts.verifierOf(call, 
-                        request.password(),
-                        verifier ->
-                                change(
-                                        call,
-                                        List.of(
-                                                new RoleChange.SetPassword(
-                                                        name, Optional.of(verifier)))));
+        accounts.verifierOf(
+                call,
+                request.password(),
+                verifier ->
+                        change(
+                                call,
+                                List.of(new RoleChange.SetPassword(name, Optional.of(verifier)))));
     }
 
     public void grantRole(Call call, Auth.GrantRoleRequest request, Bytes encoded) {
@@ -239,7 +255,7 @@ private List<String> rolesOf(Role user) { Stream<String> builtIn = isBuiltIn(use
     }
 
     private void requireRoot(Call call) {
-        
+
         access.require(call, Grant.EVERYTHING);
     }
 
@@ -249,7 +265,8 @@ private List<String> rolesOf(Role user) { Stream<String> builtIn = isBuiltIn(use
 
     private void change(Call call, List<RoleChange> changes) {
         Runnable reply = () -> reply(call, new Header.Empty());
-if (changes.isEmpty()) reply.run(); else accounts.change(call, changes, reply);
+        if (changes.isEmpty()) reply.run();
+        else accounts.change(call, changes, reply);
     }
 
     private void reply(Call call, Record response) {

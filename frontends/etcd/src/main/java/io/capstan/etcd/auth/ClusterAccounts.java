@@ -30,7 +30,11 @@ record ClusterAccounts(Users users) implements Accounts {
     @Override
     public void requireLogin(Call call, boolean isRequired, Runnable then) {
         if (isRequired) then.run();
-        else call.close(new Status(Status.FAILED_PRECONDITION, "capstan: a secure cluster always requires a login"));
+        else
+            call.close(
+                    new Status(
+                            Status.FAILED_PRECONDITION,
+                            "capstan: a secure cluster always requires a login"));
     }
 
     @Override
@@ -50,10 +54,14 @@ record ClusterAccounts(Users users) implements Accounts {
 
     @Override
     public void change(Call call, List<RoleChange> changes, Runnable then) {
-        users.changeRoles(call.user(), call.exchange().client(), changes, outcome -> {
-            if (outcome instanceof Outcome.Done) then.run();
-            else call.close(Keyspace.statusOf(outcome));
-        });
+        users.changeRoles(
+                call.user(),
+                call.exchange().client(),
+                changes,
+                outcome -> {
+                    if (outcome instanceof Outcome.Done) then.run();
+                    else call.close(Keyspace.statusOf(outcome));
+                });
     }
 
     @Override
@@ -68,6 +76,12 @@ record ClusterAccounts(Users users) implements Accounts {
 
     @Override
     public void logIn(Call call, String name, String password, Runnable then) {
-        call.exchange().client().logIn(name, password, _ -> then.run(), _ -> call.close(EtcdError.AUTH_FAILED.status()));
+        call.exchange()
+                .client()
+                .logIn(
+                        name,
+                        password,
+                        _ -> then.run(),
+                        _ -> call.close(EtcdError.AUTH_FAILED.status()));
     }
 }

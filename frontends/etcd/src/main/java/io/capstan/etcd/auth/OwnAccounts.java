@@ -34,8 +34,8 @@ import javax.crypto.spec.PBEKeySpec;
 /// The users of etcd's clients in a cluster without security, which has none of its own. They keep
 /// an application from mistakes, but nobody out, since the other ports are open.
 ///
-/// They are one row, in a table that the first change creates. While logins are required, every call
-/// reads it. Otherwise a node trusts its copy for a moment, and `AuthEnable` waits that out.
+/// They are one row, in a table that the first change creates. While logins are required, every
+/// call reads it. Otherwise a node trusts its copy for a moment, and `AuthEnable` waits that out.
 final class OwnAccounts implements Accounts {
     private static final String TABLE = "etcd-accounts";
     private static final Bytes KEY = Bytes.utf8("accounts");
@@ -65,21 +65,31 @@ final class OwnAccounts implements Accounts {
             row = Optional.empty();
             roles = NONE;
         }
-        boolean isTrusted = wasRead && now - readAtNanos < TRUSTED.toNanos() && !requiresLogin() && !call.isOf("etcdserverpb.Auth");
+        boolean isTrusted =
+                wasRead
+                        && now - readAtNanos < TRUSTED.toNanos()
+                        && !requiresLogin()
+                        && !call.isOf("etcdserverpb.Auth");
         if (table.isEmpty() || isTrusted) {
             then.run();
             return;
         }
-        node.cluster().get(table.get().id(), Consistency.LINEARIZABLE, KEY, outcome -> {
-            if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Rows found) {
-                found.rows().forEach(this::keep);
-                readAtNanos = now;
-                wasRead = true;
-                then.run();
-            } else {
-                call.close(Keyspace.statusOf(outcome));
-            }
-        });
+        node.cluster()
+                .get(
+                        table.get().id(),
+                        Consistency.LINEARIZABLE,
+                        KEY,
+                        outcome -> {
+                            if (outcome instanceof Outcome.Done done
+                                    && done.result() instanceof Result.Rows found) {
+                                found.rows().forEach(this::keep);
+                                readAtNanos = now;
+                                wasRead = true;
+                                then.run();
+                            } else {
+                                call.close(Keyspace.statusOf(outcome));
+                            }
+                        });
     }
 
     private void keep(Row read) {
@@ -96,7 +106,13 @@ final class OwnAccounts implements Accounts {
     @Override
     public void requireLogin(Call call, boolean isRequired, Runnable then) {
         if (isRequired == requiresLogin()) then.run();
-        else store(call, isRequired, roles, () -> node.loop().schedule(TRUSTED, then), () -> requireLogin(call, isRequired, then));
+        else
+            store(
+                    call,
+                    isRequired,
+                    roles,
+                    () -> node.loop().schedule(TRUSTED, then),
+                    () -> requireLogin(call, isRequired, then));
     }
 
     @Override
@@ -116,14 +132,26 @@ final class OwnAccounts implements Accounts {
 
     @Override
     public void change(Call call, List<RoleChange> changes, Runnable then) {
-        boolean dropsRoot = changes.equals(List.of(new RoleChange.Drop(RoleNames.ROOT, false))); // which the editor refuses
+        boolean dropsRoot =
+                changes.equals(
+                        List.of(
+                                new RoleChange.Drop(
+                                        RoleNames.ROOT, false))); // which the editor refuses
         RoleEditor editor = new RoleEditor(roles);
-        for (RoleChange change : dropsRoot ? List.<RoleChange>of() : changes) editor.apply(change).ifPresent(refusal -> call.close(Keyspace.statusOf(refusal)));
-        if (!call.isClosed()) store(call, requiresLogin(), dropsRoot ? withoutRoot() : editor.result(), then, () -> change(call, changes, then));
+        for (RoleChange change : dropsRoot ? List.<RoleChange>of() : changes)
+            editor.apply(change).ifPresent(refusal -> call.close(Keyspace.statusOf(refusal)));
+        if (!call.isClosed())
+            store(
+                    call,
+                    requiresLogin(),
+                    dropsRoot ? withoutRoot() : editor.result(),
+                    then,
+                    () -> change(call, changes, then));
     }
 
     private Roles withoutRoot() {
-        List<Role> others = roles.all().stream().filter(role -> !role.name().equals(RoleNames.ROOT)).toList();
+        List<Role> others =
+                roles.all().stream().filter(role -> !role.name().equals(RoleNames.ROOT)).toList();
         SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
         for (Role role : others) attributes.put(role.name(), roles.attributes(role.name()));
         return new Roles(others, attributes);
@@ -131,12 +159,34 @@ final class OwnAccounts implements Accounts {
 
     /// `again` runs if another change came first.
     private void store(Call call, boolean isLocked, Roles changed, Runnable then, Runnable again) {
-        var write = Requests.compareAndSet(KEY, row.map(Row::value), (isLocked ? LOCKED : OPEN).concat(RoleCodec.encodeAll(changed)));
+        var write =
+                Requests.compareAndSet(
+                        KEY,
+                        row.map(Row::value),
+                        (isLocked ? LOCKED : OPEN).concat(RoleCodec.encodeAll(changed)));
         Consumer<Outcome> failed = outcome -> call.close(Keyspace.statusOf(outcome));
-        node.cluster().ensureTable(TABLE, Collections.singletonMap("shards", "1"), table -> node.cluster().submit(table.id(), Consistency.LINEARIZABLE, write, outcome -> {
-            if (outcome instanceof Outcome.Done done) refresh(call, done.result() instanceof Result.Written ? then : again);
-            else failed.accept(outcome);
-        }), failed);
+        node.cluster()
+                .ensureTable(
+                        TABLE,
+                        Collections.singletonMap("shards", "1"),
+                        table ->
+                                node.cluster()
+                                        .submit(
+                                                table.id(),
+                                                Consistency.LINEARIZABLE,
+                                                write,
+                                                outcome -> {
+                                                    if (outcome instanceof Outcome.Done done)
+                                                        refresh(
+                                                                call,
+                                                                done.result()
+                                                                                instanceof
+                                                                                Result.Written
+                                                                        ? then
+                                                                        : again);
+                                                    else failed.accept(outcome);
+                                                }),
+                        failed);
     }
 
     @Override
@@ -151,24 +201,44 @@ final class OwnAccounts implements Accounts {
 
     @Override
     public void logIn(Call call, String name, String password, Runnable then) {
-        PasswordVerifier stored = roles.user(name).flatMap(Role::password).orElseThrow(EtcdError.AUTH_FAILED::exception);
-        derive(call, password, stored.salt(), derived -> {
-            if (derived.equals(stored)) then.run();
-            else call.close(EtcdError.AUTH_FAILED.status());
-        });
+        PasswordVerifier stored =
+                roles.user(name)
+                        .flatMap(Role::password)
+                        .orElseThrow(EtcdError.AUTH_FAILED::exception);
+        derive(
+                call,
+                password,
+                stored.salt(),
+                derived -> {
+                    if (derived.equals(stored)) then.run();
+                    else call.close(EtcdError.AUTH_FAILED.status());
+                });
     }
 
     private void derive(Call call, String password, Bytes salt, Consumer<PasswordVerifier> then) {
-        node.loop().offload(() -> pbkdf2(password, salt), then, defect -> {
-            node.loop().reportDefect(defect);
-            call.close(EtcdError.AUTH_FAILED.status());
-        });
+        node.loop()
+                .offload(
+                        () -> pbkdf2(password, salt),
+                        then,
+                        defect -> {
+                            node.loop().reportDefect(defect);
+                            call.close(EtcdError.AUTH_FAILED.status());
+                        });
     }
 
     private static PasswordVerifier pbkdf2(String password, Bytes salt) {
         try {
-            PBEKeySpec input = new PBEKeySpec(password.toCharArray(), salt.toArray(), PasswordVerifier.MIN_ITERATIONS, 256);
-            Bytes key = Bytes.wrap(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(input).getEncoded());
+            PBEKeySpec input =
+                    new PBEKeySpec(
+                            password.toCharArray(),
+                            salt.toArray(),
+                            PasswordVerifier.MIN_ITERATIONS,
+                            256);
+            Bytes key =
+                    Bytes.wrap(
+                            SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                                    .generateSecret(input)
+                                    .getEncoded());
             return new PasswordVerifier(PasswordVerifier.MIN_ITERATIONS, salt, key, key);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);

@@ -37,11 +37,11 @@ public final class Tokens {
     public record Login(int format, String user, Bytes salt, long endMillis) {}
 
     private final GatewayNode node;
-private final Accounts accounts;
+    private final Accounts accounts;
     private final LinkedHashMap<String, Login> known = new LinkedHashMap<>();
 
     public Tokens(GatewayNode node, Accounts accounts) {
-this.accounts = accounts;
+        this.accounts = accounts;
         this.node = node;
     }
 
@@ -115,7 +115,19 @@ this.accounts = accounts;
     /// Checks the password, and passes a new token to `then`.
     void issue(Call call, String name, String password, Consumer<String> then) {
         Bytes salt = saltOf(name).orElse(Bytes.EMPTY);
-        accounts.logIn(call, name, password, () -> store(call, new Login(FORMAT, name, salt, node.loop().wallMillis() + LIFE.toMillis()), then));
+        accounts.logIn(
+                call,
+                name,
+                password,
+                () ->
+                        store(
+                                call,
+                                new Login(
+                                        FORMAT,
+                                        name,
+                                        salt,
+                                        node.loop().wallMillis() + LIFE.toMillis()),
+                                then));
     }
 
     private void store(Call call, Login login, Consumer<String> then) {

@@ -68,9 +68,11 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
         user = identified;
     }
 
-    public boolean isOf(String service) { return method.service().equals(service); }
+    public boolean isOf(String service) {
+        return method.service().equals(service);
+    }
 
-public boolean requiresLeader() {
+    public boolean requiresLeader() {
         return "true".equals(metadata("hasleader"));
     }
 

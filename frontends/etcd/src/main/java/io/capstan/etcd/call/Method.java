@@ -7,7 +7,8 @@ import java.util.function.Function;
 ///
 /// @param open begins a call, and returns what gets its requests
 public record Method<Q extends Record>(
-        String service, String name,
+        String service,
+        String name,
         Class<Q> request,
         Class<? extends Record> response,
         Shape shape,

@@ -67,12 +67,15 @@ public enum EtcdError {
     }
 
     /// How gRPC prints one of the errors that refuse a watch.
-public String text() {
- String name = this == INVALID_TOKEN ? "Unauthenticated" : this == PERMISSION_DENIED ? "PermissionDenied" : "InvalidArgument";
- return "rpc error: code = " + name + " desc = " + text;
-}
+    public String text() {
+        String name =
+                this == INVALID_TOKEN
+                        ? "Unauthenticated"
+                        : this == PERMISSION_DENIED ? "PermissionDenied" : "InvalidArgument";
+        return "rpc error: code = " + name + " desc = " + text;
+    }
 
-public StatusException exception() {
+    public StatusException exception() {
         return new StatusException(status());
     }
 }

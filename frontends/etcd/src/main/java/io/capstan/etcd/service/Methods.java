@@ -35,7 +35,7 @@ public final class Methods {
     private String service = "";
 
     public Methods(Keyspace keyspace, Accounts accounts, Tokens tokens) {
-Access access = new Access(accounts);
+        Access access = new Access(accounts);
         Watchers watchers = new Watchers(keyspace);
         LeaseService leases = new LeaseService(keyspace, access);
         addKv(new KvService(keyspace, access, leases));

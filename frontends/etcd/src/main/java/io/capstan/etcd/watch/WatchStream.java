@@ -143,7 +143,10 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
     }
 
     public static void refuse(Call call, long revision, String reason) {
-call.send(revision, new WatchResponse(null, ALL_WATCHES, true, true, 0, reason, false, List.of())); }
+        call.send(
+                revision,
+                new WatchResponse(null, ALL_WATCHES, true, true, 0, reason, false, List.of()));
+    }
 
     private long freeId() {
         while (watches.containsKey(nextId)) nextId++;
@@ -188,7 +191,8 @@ call.send(revision, new WatchResponse(null, ALL_WATCHES, true, true, 0, reason, 
                             && watch.phase == Watcher.Phase.IN_STEP
                             && watch.next <= revision + 1;
             watch.hasSent = false;
-            if (!mayRead.test(watch.keys)) watch.cancel(revision, 0, EtcdError.PERMISSION_DENIED.text());
+            if (!mayRead.test(watch.keys))
+                watch.cancel(revision, 0, EtcdError.PERMISSION_DENIED.text());
             else if (isQuiet && watch.request.progressNotify() && call.isWritable())
                 sendProgress(watch.id, revision);
         }

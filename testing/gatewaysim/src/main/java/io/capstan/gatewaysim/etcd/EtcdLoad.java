@@ -44,6 +44,7 @@ final class EtcdLoad implements ClientLoad {
 
     @Override
     public void addTable(TableSpec spec, TableId id, Guarantees promised) {
+        if (parts != null) return;
         var clients = new EtcdClients(run, random.stream("clients"));
         var history = new ObservedHistory(clients);
         var keys = new KeyClients(clients, history);
