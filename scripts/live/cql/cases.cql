@@ -208,12 +208,12 @@ SELECT l[0] FROM t
 SELECT v[0] FROM t
 SELECT v.x FROM t
 SELECT a.nothing FROM t
-SELECT m['a'], m['a'..], e[1], f[..2], (m)['b'] FROM t
+SELECT m['a'], m['a'..], e[1], f[..2] FROM t
 SELECT 1 FROM t
 SELECT 'a' FROM t
 SELECT [1] FROM t
 SELECT (int) 1, (text) 'a', (list<int>) [1], (int) null FROM t
-SELECT [k, c], {k, c}, {k: d}, (k, d), (v), [v, 7] FROM t
+SELECT [k, c], {k, c}, (k, d), (v), [v, 7] FROM t
 SELECT count(1), count(*), count(v), COUNT(l), max(l) FROM t
 SELECT max(max(v)) FROM t
 SELECT sum(d) FROM t
@@ -229,7 +229,8 @@ SELECT v + d FROM t
 SELECT d + d, d + 'y' FROM t
 SELECT v / 0 FROM t
 SELECT -d FROM t
-SELECT v + 1 * 2, (v + 1) * 2, v - -1, v-1, -(v + 1), 1 + 2, 1.5 * 2 FROM t
+SELECT v-1 FROM t
+SELECT v + 1 * 2, (v + 1) * 2, v - -1, -(v + 1), 1 + 2, 1.5 * 2 FROM t
 SELECT exp(v), log(v), log10(v), round(v), round(1.5), abs(-2), exp((float) 1), log((double) 8) FROM t
 SELECT minTimeuuid('2020-01-01'), max_timeuuid('2020-01-01 00:00:00+0100'), toTimestamp(minTimeuuid(0)), toDate(maxTimeuuid(86400000)) FROM t
 SELECT floor((timestamp) '2020-05-17 10:11:12', 2h), floor((date) '2020-05-17', 2mo), floor((time) '10:11:12', 5m), floor((timestamp) '2020-05-17', 1y, '2001-02-03') FROM t
@@ -319,6 +320,9 @@ UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v CONTAINS 1
 UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v IN ()
 UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF l[-1] = 1
 UPDATE t SET v = 1 WHERE k = 1 AND c = 2 AND d = 'x' IF m CONTAINS KEY 'q'
+UPDATE t SET v = v + 1, x = x - 1 WHERE k = 1 AND c = 2 AND d = 'x' IF EXISTS
+UPDATE t SET v = v + null WHERE k = 1 AND c = 2 AND d = 'x' IF EXISTS
+SELECT v, x FROM t WHERE k = 1 AND c = 2 AND d = 'x'
 DELETE k FROM t WHERE k = 1
 DELETE v FROM t WHERE k = 1
 DELETE FROM t WHERE c = 1

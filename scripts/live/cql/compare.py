@@ -8,6 +8,7 @@ differences.py lists.
 import collections
 import gzip
 import json
+import os
 import sys
 import time
 
@@ -15,7 +16,7 @@ import differences
 from native import Connection
 from statements import Statement, generate
 
-SHOWN = 40
+SHOWN = int(os.environ.get("SHOWN", 40))
 
 
 def read(source, count):
@@ -47,10 +48,11 @@ def first_difference(theirs, ours):
     return repr(theirs), repr(ours)
 
 
-def compare(stream, expected, actual):
+def compare(stream, expected, actual, is_generated):
+    wordings = {differences.wording(answer["message"]) for answer in expected if "error" in answer} if is_generated else None
     tally = collections.Counter()
     for number, (statement, theirs, ours) in enumerate(zip(stream, expected, actual, strict=True)):
-        reason = ("same error" if "error" in ours else "same result") if theirs == ours else differences.explain(statement, theirs, ours)
+        reason = ("same error" if "error" in ours else "same result") if theirs == ours else differences.explain(statement, theirs, ours, wordings)
         tally[reason or "UNEXPLAINED"] += 1
         if not reason and tally["UNEXPLAINED"] <= SHOWN:
             print(f"{number}: {statement}")
@@ -68,7 +70,7 @@ def main(mode, address, path, source, count="20000"):
             json.dump(recorded, file)
         return
     with gzip.open(path, "rt") as file:
-        sys.exit(0 if compare(stream, json.load(file), answers(address, stream, False)) else 1)
+        sys.exit(0 if compare(stream, json.load(file), answers(address, stream, False), source.isdigit()) else 1)
 
 
 if __name__ == "__main__":

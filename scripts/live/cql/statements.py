@@ -88,7 +88,7 @@ class Table:
         if self.chance(0.004):
             return self.random.choice(["'x'", "7", "1.5", "true", "0x01", "[1]", "{1: 2}", "(1, 2, 3)"])
         picked = NULL if self.chance(nulls) else kind.pick(self.random, among)
-        if self.bound is None or self.chance(0.2):
+        if self.bound is None or self.chance(0.2) or kind.hides_unsorted():
             return picked.literal
         self.bound.append(UNSET if self.chance(nulls / 2) else picked.data)
         return "?"
@@ -123,7 +123,7 @@ class Table:
         name, kind = column
         if kind.kind == "counter":
             return f"{name} = {name} {self.random.choice('+-')} {self.term(kind, 6)}"
-        form = self.random.randrange(5) if kind.has_cells or self.chance(0.02) else 0
+        form = self.random.randrange(5) if kind.has_cells or self.chance(0.1 if self.conditional else 0.02) else 0
         if form and kind.fields:
             field = self.random.randrange(len(kind.fields))
             return f"{name}.{kind.fields[field]} = {self.term(kind.parts[field], nulls=0.1)}"
@@ -194,7 +194,7 @@ class Table:
             return relations + [f"({names(rest)}) IN ({self.tuple(rest)}, {self.tuple(rest)})"]
         for operators in self.some([SLICES[:2], SLICES[2:]]):
             columns, operator = rest[:self.random.randint(1, len(rest))], self.random.choice(operators)
-            relations.append(f"({names(columns)}) {operator} {self.tuple(columns)}" if self.chance(0.4) else f"{rest[0].name} {operator} {self.term(rest[0].type, 5)}")
+            relations.append(f"({names(columns)}) {operator} {self.tuple(columns)}" if self.chance(0.4) and rest[0].type.kind != "tuple" else f"{rest[0].name} {operator} {self.term(rest[0].type, 5, nulls=0)}")
         return relations
 
     def tuple(self, columns):
@@ -206,7 +206,7 @@ class Table:
             return f"{name} CONTAINS KEY {self.term(kind.parts[0])}" if self.chance(0.5) else f"{self.element(column)} = {self.term(kind.parts[1])}"
         if kind.is_collection and (kind.has_cells or self.chance(0.5)):
             return f"{name} CONTAINS {self.term(kind.parts[-1])}"
-        return self.equal(column) if self.chance(0.6) else f"{name} {self.random.choice(SLICES)} {self.term(kind)}"
+        return self.equal(column) if self.chance(0.6) else f"{name} {self.random.choice(SLICES)} {self.term(kind, nulls=0)}"
 
     def selector(self, column):
         name, kind = column

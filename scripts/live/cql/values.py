@@ -84,6 +84,10 @@ class Type:
         text = self.kind if self.fields or not self.parts else f"{self.kind}<{', '.join(map(str, self.parts))}>"
         return f"frozen<{text}>" if self.frozen else text
 
+    def hides_unsorted(self):
+        """Cassandra does not sort a bound set or map inside another value. Drivers send them sorted; `pick` does not."""
+        return any(part.kind in ("set", "map") or part.hides_unsorted() for part in self.parts)
+
     def pick(self, random, among=None):
         """With `among`, only the first few values of each scalar."""
         if not self.parts:

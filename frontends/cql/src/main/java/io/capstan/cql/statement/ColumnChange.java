@@ -1,5 +1,6 @@
 package io.capstan.cql.statement;
 
+import io.capstan.cql.term.Operations;
 import java.util.function.BiConsumer;
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
@@ -52,7 +53,7 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
         return table.require(whole.toString());
     }
 
-    static ColumnChange assign(Assignment assignment, TermCompiler compiler) {
+    static ColumnChange assign(Assignment assignment, TermCompiler compiler, boolean conditional) {
         Column column = columnOf(assignment.target(), compiler.table());
         CqlType type = column.type();
         check(!column.isKey(), "PRIMARY KEY part {} found in SET part", column);
@@ -97,9 +98,8 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                 boolean adds = assignment.change() == Statement.Change.ADD;
                 if (type == Scalar.COUNTER)
                     yield increment(column, compiler.compile(value, column.name(), type), adds);
-                check(
-                        type.isCollection(),
-                        "{} for {} column {}",
+                if (conditional && type instanceof Scalar scalar && (scalar.isNumber() || (adds && scalar.isText()))) yield recompute(column, adds ? '+' : '-', value, compiler);
+                check(type.isCollection(), "{} for {} column {}",
                         refusal,
                         type instanceof CqlType.TupleType && adds ? "tuple" : "non counter",
                         column);
@@ -190,8 +190,7 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
 
     private static ColumnChange element(Column column, Term key, Term value, boolean sets) {
         if (column.type() instanceof CqlType.ListType)
-            return with(column, value, (row, bytes) -> listElement(row, column, key, bytes, sets))
-                    .needingRow();
+            return new ColumnChange(column, true, row -> listElement(row, column, key, value, sets));
         String what = column.type() instanceof CqlType.MapType ? "map key" : "set element";
         return with(
                 column,
@@ -206,7 +205,7 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
     }
 
     private static void listElement(
-            RowWriter row, Column column, Term index, @Nullable Bytes value, boolean sets) {
+            RowWriter row, Column column, Term index, Term value, boolean sets) {
         if (index.isUnset(row.scope())) {
             check(!sets, "Invalid unset value for list index");
             return;
@@ -225,7 +224,7 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                 "List index {} out of bound, list has size {}",
                 at,
                 cells.size());
-        row.put(column, cells.get(at).element(), value);
+        if (!value.isUnset(row.scope())) row.put(column, cells.get(at).element(), value.evaluate(row.scope()));
     }
 
     private static ColumnChange subtract(Column column, Expression value, TermCompiler compiler) {
@@ -252,13 +251,24 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                 .needingRow();
     }
 
+    /// Only a conditional statement may compute with the present value. Null stays null.
+    private static ColumnChange recompute(Column column, char operator, Expression operand, TermCompiler compiler) {
+        Term amount = compiler.compile(operand, column.name(), column.type());
+        Term result = Operations.combine(new Expression.Arithmetic(operator, new Expression.ColumnName(column.name()), operand), compiler.column(column), amount);
+        return with(column, amount, (row, _) -> {
+            row.scope().moveTo(row.present(), List.of());
+            Bytes value = result.evaluate(row.scope());
+            if (value != null) row.set(column, value);
+        }).needingRow();
+    }
+
     private static ColumnChange increment(Column column, Term amount, boolean adds) {
         return with(
                 column,
                 amount,
                 (row, bytes) -> {
                     if (bytes == null || bytes.isEmpty())
-                        throw invalid("Invalid null value for counter increment");
+                        throw invalid("Invalid null value for counter increment/decrement");
                     long delta = bytes.longAt(0);
                     check(
                             adds || delta != Long.MIN_VALUE,

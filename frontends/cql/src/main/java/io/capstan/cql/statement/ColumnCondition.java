@@ -40,10 +40,7 @@ record ColumnCondition(
         CqlType type = subject.type();
         Operator operator = relation.operator();
         if (operator.isSlice() && type.hasDuration())
-            throw invalid(
-                    "Slice conditions ( {} ) are not supported on {}",
-                    operator,
-                    type == Scalar.DURATION ? "durations" : type.durationKind());
+            throw type == Scalar.DURATION ? invalid("Slice conditions ( {} ) are not supported on durations", operator) : invalid("Slice conditions are not supported on {}", type.durationKind());
         if (operator.isContains()) {
             boolean key = operator == Operator.CONTAINS_KEY;
             check(
@@ -156,10 +153,10 @@ record ColumnCondition(
         }
         if (operator == Operator.CONTAINS) return Elements.contains(type, actual, wanted);
         if (operator == Operator.CONTAINS_KEY) return Elements.lookUp(type, actual, wanted) != null;
-        if (actual != null) return operator.accepts(OrderedBytes.compare(type, actual, wanted));
-        // A collection without cells is also the empty one.
-        if (type.isMultiCell() && type.isCollection())
-            return operator.accepts(OrderedBytes.compare(type, Numbers.ofInt(0), wanted));
-        return operator == Operator.NEQ;
+        if (type.isMultiCell() && type.isCollection() && wanted.intAt(0) == 0) {
+            check(!operator.isSlice(), "Invalid comparison with an empty {} for operator \"{}\"", Elements.kind(type), operator);
+            return matches(actual, null);
+        }
+        return actual == null ? operator == Operator.NEQ : operator.accepts(OrderedBytes.compare(type, actual, wanted));
     }
 }

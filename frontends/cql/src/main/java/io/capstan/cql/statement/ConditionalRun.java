@@ -132,7 +132,7 @@ final class ConditionalRun implements RowStore.Decision {
                 rows.put(row.clustering(), new RowValues(table, key, statics, row, 0));
         }
         var noRow = new RowValues(table, key, statics, null, 0);
-        shown = rows.isEmpty() && !statics.isEmpty() ? List.of(noRow) : List.copyOf(rows.values());
+        shown = rows.isEmpty() && statics.cells().all().stream().anyMatch(cell -> isShown(table.column(cell.column()))) ? List.of(noRow) : List.copyOf(rows.values());
         try {
             applied = true;
             for (Write write : writes)
@@ -173,7 +173,7 @@ final class ConditionalRun implements RowStore.Decision {
         if (columns.isEmpty()) content.value(Numbers.ofBoolean(applied));
         for (RowValues row : columns.isEmpty() ? List.<RowValues>of() : shown) {
             content.value(Numbers.ofBoolean(false));
-            for (Column column : columns) content.value(row.value(column));
+            for (Column column : columns) content.value(isShown(column) ? row.value(column) : null);
         }
         execution.answer(
                 new Response.Rows(
@@ -181,6 +181,12 @@ final class ConditionalRun implements RowStore.Decision {
                         columns.isEmpty() ? 1 : shown.size(),
                         content.toBytes(),
                         null));
+    }
+
+    /// As in Cassandra, a result has static or regular values only if they are compared, or some of their kind are changed.
+    private boolean isShown(Column column) {
+        return column.isKey() || writes.stream().map(write -> write.plan).anyMatch(plan -> plan.conditions.stream().anyMatch(each -> each.column().equals(column))
+                || (column.isStatic() ? plan.changes.stream().anyMatch(each -> each.column().isStatic()) : plan.where.namesRows()));
     }
 
     private List<Column> shownColumns() {

@@ -132,7 +132,7 @@ public final class ModificationPlan implements Plan {
             }
             case Statement.Update(List<Statement.Assignment> assignments) -> {
                 for (Statement.Assignment assignment : assignments)
-                    changes.add(ColumnChange.assign(assignment, compiler));
+                    changes.add(ColumnChange.assign(assignment, compiler, guard.isPresent()));
                 checkCompatible(assignments);
                 return "UPDATE";
             }

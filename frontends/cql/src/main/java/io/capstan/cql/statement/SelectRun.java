@@ -89,11 +89,6 @@ final class SelectRun implements RowVisitor {
     void start() {
         Level level = execution.options().level();
         check(level != Level.ANY, "ANY ConsistencyLevel is only supported for writes");
-        check(
-                unsorted == null
-                        || pageSize == Integer.MAX_VALUE
-                        || (limit <= pageSize && !isGrouped()),
-                "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
         if (execution.options().pagingState() != null) {
             PagingState state = PagingState.decode(execution.options().pagingState());
             last = state.after();
@@ -109,6 +104,7 @@ final class SelectRun implements RowVisitor {
                         || plan.table.isSystem()
                         || (plan.where.namesPartitions() && queries.size() <= 1),
                 "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");
+        check(unsorted == null || pageSize == Integer.MAX_VALUE || queries.isEmpty(), "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
         read(queries, 0);
     }
 

@@ -58,8 +58,10 @@ final class Write {
                         timestamp,
                         ttlSeconds,
                         present.apply(Bytes.EMPTY));
-        for (ColumnChange change : plan.changes)
-            if (change.column().isStatic()) change.action().accept(statics);
+        // As in Cassandra, a static counter or list changes once for each row that is named.
+        for (int left = Math.max(1, slices.size()); left > 0; left--) {
+            for (ColumnChange change : plan.changes) if (change.column().isStatic()) change.action().accept(statics);
+        }
     }
 
     private void writeRow(RowWriter row) {

@@ -74,9 +74,9 @@ final class Calls {
                     "collectionavg" ->
                     fold(only(), name.substring("collection".length()));
             case "similaritycosine", "similarityeuclidean", "similaritydotproduct" ->
-                    throw CqlException.unsupported("vector search (" + call.name() + ")");
+                    resolve(List.of(Similarities.of(name, vectorType())), wanted);
             case "masknull", "maskdefault", "maskreplace", "maskinner", "maskouter", "maskhash" ->
-                    throw CqlException.unsupported("masking (" + call.name() + ")");
+                    Masks.compile(compiler, call, name);
             default -> resolve(ScalarFunctions.named(name), wanted);
         };
     }
@@ -86,6 +86,14 @@ final class Calls {
                 table.partitionKey().stream().map(Column::type).toList(),
                 Scalar.BIGINT,
                 (values, _) -> Bytes.ofLong(Keys.token(Keys.partition(values))));
+    }
+
+    private CqlType vectorType() {
+        for (Expression argument : arguments) {
+            Term term = compiler.typed(argument);
+            if (term != null && term.type() instanceof CqlType.VectorType vector && vector.element() == Scalar.FLOAT) return vector;
+        }
+        throw invalid("Function system.{} requires a float vector argument", call.name());
     }
 
     private Term only() {

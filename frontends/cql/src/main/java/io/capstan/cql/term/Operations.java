@@ -1,5 +1,6 @@
 package io.capstan.cql.term;
 
+import java.math.BigInteger;
 import java.math.BigDecimal;
 import java.util.function.BinaryOperator;
 import io.capstan.cql.binary.BodyWriter;
@@ -22,7 +23,7 @@ import java.time.ZoneOffset;
 import static io.capstan.cql.error.CqlException.invalid;
 
 /// The arithmetic operators. Whole numbers wrap around, as in Cassandra.
-final class Operations {
+public final class Operations {
     private static final MathContext PRECISION = new MathContext(10_000, RoundingMode.HALF_UP);
     private static final int MIN_QUOTIENT_DIGITS = 32;
     private static final int MAX_QUOTIENT_SCALE = 1000;
@@ -85,7 +86,7 @@ final class Operations {
         return compiler.compile(operand, operand.toString(), near);
     }
 
-    private static Term combine(Expression.Arithmetic operation, Term left, Term right) {
+    public static Term combine(Expression.Arithmetic operation, Term left, Term right) {
         char operator = operation.operator();
         if (left.type() instanceof Scalar first && right.type() instanceof Scalar second) {
             if (first.isNumber() && second.isNumber()) {
@@ -187,9 +188,9 @@ final class Operations {
         if (type == Scalar.FLOAT) return floating(operator, left.floatValue(), right.floatValue());
         if (type == Scalar.DOUBLE)
             return floating(operator, left.doubleValue(), right.doubleValue());
-        BigDecimal a = Numbers.bounded(Numbers.exact(left));
-        BigDecimal b = Numbers.bounded(Numbers.exact(right));
-        if (b.signum() == 0 && (operator == '/' || operator == '%'))
+        BigDecimal a = exact(type, left);
+        BigDecimal b = exact(type, right);
+        if (type != Scalar.DECIMAL && b.signum() == 0 && (operator == '/' || operator == '%'))
             throw new ArithmeticException(
                     type.width() > 0 ? "/ by zero" : "BigInteger divide by zero");
         return switch (operator) {
@@ -202,6 +203,12 @@ final class Operations {
                             ? divide(a, b)
                             : a.toBigInteger().divide(b.toBigInteger());
         };
+    }
+
+    /// Cassandra makes a decimal of a small number by way of a double, which shows in the scale.
+    private static BigDecimal exact(Scalar result, Number number) {
+        boolean viaDouble = result == Scalar.DECIMAL && (number instanceof Float || (number instanceof Long whole && whole >> 53 == whole >> 63));
+        return Numbers.bounded(Numbers.exact(viaDouble ? (Number) number.doubleValue() : number));
     }
 
     private static BigDecimal divide(BigDecimal left, BigDecimal right) {
@@ -253,7 +260,7 @@ final class Operations {
                     Bytes value = operand.evaluate(scope);
                     return value == null || value.isEmpty()
                             ? null
-                            : Numbers.of(type, apply(type, '*', Numbers.read(type, value), -1L));
+                            : Numbers.of(type, apply(type, '*', Numbers.read(type, value), BigInteger.ONE.negate()));
                 });
     }
 }

@@ -119,7 +119,10 @@ final class Relations {
                             type,
                             scope -> {
                                 var values = new ArrayList<@Nullable Bytes>();
-                                for (Term term : terms) values.add(term.evaluate(scope));
+                                for (Term term : terms) {
+                    check(!term.isUnset(scope), "Invalid unset value for tuple field number {}", values.size());
+                    values.add(term.evaluate(scope));
+                }
                                 return Elements.join(type, values);
                             });
                 });

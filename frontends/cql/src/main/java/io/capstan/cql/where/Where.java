@@ -1,5 +1,6 @@
 package io.capstan.cql.where;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
@@ -33,6 +34,9 @@ public final class Where {
     /// `IN` lists that multiply to more keys are refused.
     private static final int MAX_COMBINATIONS = 65_536;
 
+    /// Each pair of relations is checked, so a longer clause is refused.
+    private static final int MAX_RELATIONS = 1000;
+
     private final Table table;
     private final List<Restriction> all = new ArrayList<>();
     private final List<Restriction> onToken;
@@ -46,9 +50,7 @@ public final class Where {
     private final boolean namesPartitions;
 
     public Where(List<Relation> relations, TermCompiler compiler) {
-        this(
-                compiler.table(),
-                relations.stream().map(relation -> Relations.compile(relation, compiler)).toList());
+        this(compiler.table(), relations.stream().map(relation -> Relations.compile(relation, compiler)));
     }
 
     /// The key of an `INSERT`.
@@ -62,17 +64,16 @@ public final class Where {
                                         List.of(each.getKey()),
                                         Operator.EQ,
                                         List.of(each.getValue()),
-                                        false,
-                                        null))
-                        .toList());
+                                        false, null)));
     }
 
-    private Where(Table table, List<Restriction> restrictions) {
+    private Where(Table table, Stream<Restriction> restrictions) {
         this.table = table;
-        for (Restriction restriction : restrictions) {
+        restrictions.forEachOrdered(restriction -> {
+            check(all.size() < MAX_RELATIONS, "The WHERE clause has more than {} relations", MAX_RELATIONS);
             for (Restriction earlier : all) Relations.checkTogether(earlier, restriction);
             all.add(restriction);
-        }
+        });
         onToken = all.stream().filter(each -> each.form() == Form.TOKEN).toList();
         onPartition = on(all, Column::isPartitionKey);
         onClustering = on(all, Column::isClustering);
