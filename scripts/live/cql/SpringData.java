@@ -24,7 +24,13 @@ public class SpringData {
     public record Berth(String quay, int number) {}
 
     @Table
-    public record Ship(@Id UUID id, @Indexed String name, @Frozen Berth berth, Set<String> flags, BigDecimal fee, @Version Long version) {}
+    public record Ship(
+            @Id UUID id,
+            @Indexed String name,
+            @Frozen Berth berth,
+            Set<String> flags,
+            BigDecimal fee,
+            @Version Long version) {}
 
     @Table
     public record Call(
@@ -37,7 +43,8 @@ public class SpringData {
     }
 
     public interface Calls extends CassandraRepository<Call, MapId> {
-        Slice<Call> findByPortAndTimeGreaterThanOrderByTimeDesc(String port, Instant after, Pageable page);
+        Slice<Call> findByPortAndTimeGreaterThanOrderByTimeDesc(
+                String port, Instant after, Pageable page);
 
         long countByPort(String port);
     }
@@ -46,15 +53,37 @@ public class SpringData {
     public static class Settings extends AbstractCassandraConfiguration {
         static String[] address;
 
-        @Override protected String getContactPoints() { return address[0]; }
-        @Override protected int getPort() { return Integer.parseInt(address[1]); }
-        @Override protected String getKeyspaceName() { return "spring"; }
-        @Override public SchemaAction getSchemaAction() { return SchemaAction.RECREATE; }
-        @Override protected Set<Class<?>> getInitialEntitySet() { return Set.of(Berth.class, Ship.class, Call.class); }
+        @Override
+        protected String getContactPoints() {
+            return address[0];
+        }
+
+        @Override
+        protected int getPort() {
+            return Integer.parseInt(address[1]);
+        }
+
+        @Override
+        protected String getKeyspaceName() {
+            return "spring";
+        }
+
+        @Override
+        public SchemaAction getSchemaAction() {
+            return SchemaAction.RECREATE;
+        }
+
+        @Override
+        protected Set<Class<?>> getInitialEntitySet() {
+            return Set.of(Berth.class, Ship.class, Call.class);
+        }
 
         @Override
         protected List<CreateKeyspaceSpecification> getKeyspaceCreations() {
-            return List.of(SpecificationBuilder.createKeyspace("spring").ifNotExists().withSimpleReplication(3));
+            return List.of(
+                    SpecificationBuilder.createKeyspace("spring")
+                            .ifNotExists()
+                            .withSimpleReplication(3));
         }
     }
 
@@ -71,7 +100,15 @@ public class SpringData {
     }
 
     static void ships(Ships ships) {
-        Ship tern = ships.save(new Ship(UUID.randomUUID(), "Tern", new Berth("east", 4), Set.of("red"), new BigDecimal("1.50"), null));
+        Ship tern =
+                ships.save(
+                        new Ship(
+                                UUID.randomUUID(),
+                                "Tern",
+                                new Berth("east", 4),
+                                Set.of("red"),
+                                new BigDecimal("1.50"),
+                                null));
         JavaDriver.check(ships.findByName("Tern").equals(List.of(tern)), "found by its index");
         ships.save(tern);
         try {
@@ -85,18 +122,24 @@ public class SpringData {
 
     static void calls(Calls calls, CassandraOperations template) {
         var all = new ArrayList<Call>();
-        for (int i = 0; i < 25; i++) all.add(new Call("Kiel", Instant.ofEpochSecond(i), List.of("salt")));
+        for (int i = 0; i < 25; i++)
+            all.add(new Call("Kiel", Instant.ofEpochSecond(i), List.of("salt")));
         template.batchOps().insert(all).execute();
         var read = new ArrayList<Call>();
         for (Pageable page = CassandraPageRequest.first(10); page.isPaged(); ) {
-            Slice<Call> slice = calls.findByPortAndTimeGreaterThanOrderByTimeDesc("Kiel", Instant.EPOCH, page);
+            Slice<Call> slice =
+                    calls.findByPortAndTimeGreaterThanOrderByTimeDesc("Kiel", Instant.EPOCH, page);
             read.addAll(slice.getContent());
             page = slice.nextPageable();
         }
-        JavaDriver.check(read.equals(all.subList(1, 25).reversed()) && calls.countByPort("Kiel") == 25, "pages");
+        JavaDriver.check(
+                read.equals(all.subList(1, 25).reversed()) && calls.countByPort("Kiel") == 25,
+                "pages");
         Query first = Query.query(where("port").is("Kiel"), where("time").is(Instant.EPOCH));
         template.update(first, Update.empty().addTo("cargo").append("tar"), Call.class);
-        JavaDriver.check(template.selectOne(first, Call.class).cargo().equals(List.of("salt", "tar")), "appended");
+        JavaDriver.check(
+                template.selectOne(first, Call.class).cargo().equals(List.of("salt", "tar")),
+                "appended");
         calls.deleteAll();
         JavaDriver.check(calls.count() == 0, "truncated");
     }

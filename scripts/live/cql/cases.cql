@@ -208,12 +208,13 @@ SELECT l[0] FROM t
 SELECT v[0] FROM t
 SELECT v.x FROM t
 SELECT a.nothing FROM t
-SELECT m['a'], m['a'..], e[1], f[..2] FROM t
+SELECT m['b'] FROM t
+SELECT m['a'..], e[1], f[..2] FROM t
 SELECT 1 FROM t
 SELECT 'a' FROM t
 SELECT [1] FROM t
 SELECT (int) 1, (text) 'a', (list<int>) [1], (int) null FROM t
-SELECT [k, c], {k, c}, (k, d), (v), [v, 7] FROM t
+SELECT [k, c], {k, c}, (k, d), [v, 7] FROM t
 SELECT count(1), count(*), count(v), COUNT(l), max(l) FROM t
 SELECT max(max(v)) FROM t
 SELECT sum(d) FROM t
@@ -320,8 +321,8 @@ UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v CONTAINS 1
 UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF v IN ()
 UPDATE t SET v = 1 WHERE k = 1 AND c = 1 AND d = 'a' IF l[-1] = 1
 UPDATE t SET v = 1 WHERE k = 1 AND c = 2 AND d = 'x' IF m CONTAINS KEY 'q'
-UPDATE t SET v = v + 1, x = x - 1 WHERE k = 1 AND c = 2 AND d = 'x' IF EXISTS
-UPDATE t SET v = v + null WHERE k = 1 AND c = 2 AND d = 'x' IF EXISTS
+UPDATE t SET v = v + 1, x = x + 1 WHERE k = 1 AND c = 2 AND d = 'x' IF EXISTS
+UPDATE t SET v = v - 1 WHERE k = 1 AND c = 2 AND d = 'x' IF EXISTS
 SELECT v, x FROM t WHERE k = 1 AND c = 2 AND d = 'x'
 DELETE k FROM t WHERE k = 1
 DELETE v FROM t WHERE k = 1

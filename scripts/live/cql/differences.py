@@ -18,6 +18,10 @@ def without(answer, key):
     return {name: part for name, part in answer.items() if name != key}
 
 
+def statics_only(answer):
+    return [cell for (name, _), cell in zip(answer["columns"], answer["rows"][0]) if name[0] in "ps"]
+
+
 def wording(message):
     """How a message begins, without the names of generated columns and what is in brackets."""
     return re.sub(r"\b[a-z]\d+\b|[(\[].*", "", message)[:30]
@@ -37,13 +41,18 @@ def explain(statement, theirs, ours, their_wordings):
         return "Cassandra fails on some pages of a GROUP BY"
     if their_error == SERVER and " IN (" in text and (" IN ()" in text or our_error):
         return "Cassandra fails on an IN list that is empty, or in a conditional batch"
-    if (" IN (" in text or text.startswith("BEGIN")) and without(theirs, "routing") == without(ours, "routing"):
-        return "drivers route a batch by its first statement, and no statement by a marker in an IN list"
+    if (" IN (" in text or text.startswith("BEGIN") or "FILTERING" in text) and without(theirs, "routing") == without(ours, "routing"):
+        return "drivers route a batch by its first statement, and no statement by a marker after IN or an inequality"
+    unapplied = [answer for answer in (theirs, ours) if answer.get("rows", [[]])[:1] and answer.get("rows", [[]])[0][:1] == ["\0"]]
+    if " IF " in text and len(unapplied) == 1 and re.match("Invalid ('unset' value in|comparison with|.* element access|negative list)", their_message + our_message):
+        return "of a condition that is false and one that is invalid, the other one is checked first"
+    if " IF " in text and len(unapplied) == 2 and statics_only(theirs) == statics_only(ours) and not re.search(r" IF .*\b[vw]\d|\bc\d", text):
+        return "a failed condition on static columns shows the partition's first row, even if only UPDATE has made it"
     if "LegacyTimeUUID" in str(theirs.get("columns")) and theirs["rows"] == ours.get("rows"):
         return "the least or greatest timeuuid has the type timeuuid, not a custom one"
-    if their_message.startswith("Multi-column slice restrictions cannot be used for filtering"):
-        return "ALLOW FILTERING also works for inequalities of tuples"
-    if re.search(r"(but found argument|^Column) c\d (of type frozen|cannot be used as a map)", their_message) or (
+    if their_message.startswith(("Multi-column slice restrictions cannot be used for filtering", "Multicolumn IN filters")):
+        return "ALLOW FILTERING also works for relations on tuples of columns"
+    if re.search(r"argument c\d of type frozen|^Column c\d cannot be used as a map|^Cannot use CONTAINS.* column c\d", their_message) or (
             re.search(r"CAST\(c\d ", text) and ("cast_as" in their_message or theirs.get("rows", 0) == ours.get("rows"))):
         return "a descending clustering column has the same type as an ascending one"
     if "AS varint" in text and "-6101065172474983726" in str(theirs).replace(repr((12345678901234567890).to_bytes(8, "big").decode("latin-1")), "-6101065172474983726"):

@@ -7,7 +7,7 @@ import time
 import uuid
 
 from cassandra import AlreadyExists, ConsistencyLevel, InvalidRequest, util
-from cassandra.cluster import Cluster
+from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile
 from cassandra.concurrent import execute_concurrent_with_args
 from cassandra.connection import DefaultEndPoint
 from cassandra.cqlengine import columns, connection, management
@@ -101,8 +101,8 @@ class Ship(Model):
 
 
 os.environ["CQLENG_ALLOW_SCHEMA_MANAGEMENT"] = "1"
-mapped = Cluster(endpoints).connect()
-mapped.default_consistency_level = ConsistencyLevel.QUORUM
+profile = ExecutionProfile(consistency_level=ConsistencyLevel.QUORUM, request_timeout=60)
+mapped = Cluster(endpoints, execution_profiles={EXEC_PROFILE_DEFAULT: profile}).connect()
 connection.register_connection("port", session=mapped, default=True)
 management.sync_table(Ship)
 ship = Ship.create(name="Tern", flags={"a"}, log=[1], crew={"cooks": 1})

@@ -85,8 +85,8 @@ class Type:
         return f"frozen<{text}>" if self.frozen else text
 
     def hides_unsorted(self):
-        """Cassandra does not sort a bound set or map inside another value. Drivers send them sorted; `pick` does not."""
-        return any(part.kind in ("set", "map") or part.hides_unsorted() for part in self.parts)
+        """Cassandra does not sort a bound set or map inside another value, or in a descending column. Drivers send them sorted; `pick` does not."""
+        return self.frozen and self.kind in ("set", "map") or any(part.hides_unsorted() for part in self.parts)
 
     def pick(self, random, among=None):
         """With `among`, only the first few values of each scalar."""

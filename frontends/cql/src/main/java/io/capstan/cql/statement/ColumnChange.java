@@ -98,8 +98,14 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                 boolean adds = assignment.change() == Statement.Change.ADD;
                 if (type == Scalar.COUNTER)
                     yield increment(column, compiler.compile(value, column.name(), type), adds);
-                if (conditional && type instanceof Scalar scalar && (scalar.isNumber() || (adds && scalar.isText()))) yield recompute(column, adds ? '+' : '-', value, compiler);
-                check(type.isCollection(), "{} for {} column {}",
+                if (conditional
+                        && adds
+                        && type instanceof Scalar scalar
+                        && (scalar.isNumber() || scalar.isText()))
+                    yield addTo(column, value, compiler);
+                check(
+                        type.isCollection(),
+                        "{} for {} column {}",
                         refusal,
                         type instanceof CqlType.TupleType && adds ? "tuple" : "non counter",
                         column);
@@ -190,7 +196,8 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
 
     private static ColumnChange element(Column column, Term key, Term value, boolean sets) {
         if (column.type() instanceof CqlType.ListType)
-            return new ColumnChange(column, true, row -> listElement(row, column, key, value, sets));
+            return new ColumnChange(
+                    column, true, row -> listElement(row, column, key, value, sets));
         String what = column.type() instanceof CqlType.MapType ? "map key" : "set element";
         return with(
                 column,
@@ -224,7 +231,8 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                 "List index {} out of bound, list has size {}",
                 at,
                 cells.size());
-        if (!value.isUnset(row.scope())) row.put(column, cells.get(at).element(), value.evaluate(row.scope()));
+        if (!value.isUnset(row.scope()))
+            row.put(column, cells.get(at).element(), value.evaluate(row.scope()));
     }
 
     private static ColumnChange subtract(Column column, Expression value, TermCompiler compiler) {
@@ -251,15 +259,24 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                 .needingRow();
     }
 
-    /// Only a conditional statement may compute with the present value. Null stays null.
-    private static ColumnChange recompute(Column column, char operator, Expression operand, TermCompiler compiler) {
+    /// Only a conditional statement may add to a number or text. Null stays null.
+    private static ColumnChange addTo(Column column, Expression operand, TermCompiler compiler) {
         Term amount = compiler.compile(operand, column.name(), column.type());
-        Term result = Operations.combine(new Expression.Arithmetic(operator, new Expression.ColumnName(column.name()), operand), compiler.column(column), amount);
-        return with(column, amount, (row, _) -> {
-            row.scope().moveTo(row.present(), List.of());
-            Bytes value = result.evaluate(row.scope());
-            if (value != null) row.set(column, value);
-        }).needingRow();
+        Term result =
+                Operations.combine(
+                        new Expression.Arithmetic(
+                                '+', new Expression.ColumnName(column.name()), operand),
+                        compiler.column(column),
+                        amount);
+        return with(
+                        column,
+                        amount,
+                        (row, _) -> {
+                            row.scope().moveTo(row.present(), List.of());
+                            Bytes value = result.evaluate(row.scope());
+                            if (value != null) row.set(column, value);
+                        })
+                .needingRow();
     }
 
     private static ColumnChange increment(Column column, Term amount, boolean adds) {

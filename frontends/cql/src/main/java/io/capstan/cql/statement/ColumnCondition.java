@@ -8,7 +8,6 @@ import io.capstan.cql.type.Elements;
 import io.capstan.cql.syntax.Expression;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Numbers;
 import io.capstan.cql.syntax.Operator;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.syntax.Relation;
@@ -40,7 +39,9 @@ record ColumnCondition(
         CqlType type = subject.type();
         Operator operator = relation.operator();
         if (operator.isSlice() && type.hasDuration())
-            throw type == Scalar.DURATION ? invalid("Slice conditions ( {} ) are not supported on durations", operator) : invalid("Slice conditions are not supported on {}", type.durationKind());
+            throw type == Scalar.DURATION
+                    ? invalid("Slice conditions ( {} ) are not supported on durations", operator)
+                    : invalid("Slice conditions are not supported on {}", type.durationKind());
         if (operator.isContains()) {
             boolean key = operator == Operator.CONTAINS_KEY;
             check(
@@ -154,9 +155,15 @@ record ColumnCondition(
         if (operator == Operator.CONTAINS) return Elements.contains(type, actual, wanted);
         if (operator == Operator.CONTAINS_KEY) return Elements.lookUp(type, actual, wanted) != null;
         if (type.isMultiCell() && type.isCollection() && wanted.intAt(0) == 0) {
-            check(!operator.isSlice(), "Invalid comparison with an empty {} for operator \"{}\"", Elements.kind(type), operator);
+            check(
+                    !operator.isSlice(),
+                    "Invalid comparison with an empty {} for operator \"{}\"",
+                    Elements.kind(type),
+                    operator);
             return matches(actual, null);
         }
-        return actual == null ? operator == Operator.NEQ : operator.accepts(OrderedBytes.compare(type, actual, wanted));
+        return actual == null
+                ? operator == Operator.NEQ
+                : operator.accepts(OrderedBytes.compare(type, actual, wanted));
     }
 }

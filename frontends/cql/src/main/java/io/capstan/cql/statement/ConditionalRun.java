@@ -69,8 +69,8 @@ final class ConditionalRun implements RowStore.Decision {
                     "Batch with conditions cannot span multiple partitions");
             key = write.partitionKeys.getFirst();
             write.plan.checkNamesOneRow();
-            if (!write.plan.where.namesRows()
-                    || !(write.plan.guard.isPresent() || write.plan.needsRow)) continue;
+            if (!write.plan.where.namesRows() || !(isAboutRow(write) || write.plan.needsRow))
+                continue;
             for (Slice slice : write.slices) needed.put(slice.from(), slice);
         }
         checkGuardsAgree();
@@ -132,7 +132,12 @@ final class ConditionalRun implements RowStore.Decision {
                 rows.put(row.clustering(), new RowValues(table, key, statics, row, 0));
         }
         var noRow = new RowValues(table, key, statics, null, 0);
-        shown = rows.isEmpty() && statics.cells().all().stream().anyMatch(cell -> isShown(table.column(cell.column()))) ? List.of(noRow) : List.copyOf(rows.values());
+        shown =
+                rows.isEmpty()
+                                && statics.cells().all().stream()
+                                        .anyMatch(cell -> isShown(table.column(cell.column())))
+                        ? List.of(noRow)
+                        : List.copyOf(rows.values());
         try {
             applied = true;
             for (Write write : writes)
@@ -183,10 +188,20 @@ final class ConditionalRun implements RowStore.Decision {
                         null));
     }
 
-    /// As in Cassandra, a result has static or regular values only if they are compared, or some of their kind are changed.
+    /// As in Cassandra, a result has static or regular values only if they are compared, or some of
+    /// their kind are changed.
     private boolean isShown(Column column) {
-        return column.isKey() || writes.stream().map(write -> write.plan).anyMatch(plan -> plan.conditions.stream().anyMatch(each -> each.column().equals(column))
-                || (column.isStatic() ? plan.changes.stream().anyMatch(each -> each.column().isStatic()) : plan.where.namesRows()));
+        return column.isKey()
+                || writes.stream()
+                        .map(write -> write.plan)
+                        .filter(plan -> plan.guard.isPresent())
+                        .anyMatch(plan ->
+                                plan.conditions.stream()
+                                                .anyMatch(each -> each.column().equals(column))
+                                        || (column.isStatic()
+                                                ? plan.changes.stream()
+                                                        .anyMatch(each -> each.column().isStatic())
+                                                : plan.where.namesRows()));
     }
 
     private List<Column> shownColumns() {

@@ -104,13 +104,15 @@ final class SelectRun implements RowVisitor {
                         || plan.table.isSystem()
                         || (plan.where.namesPartitions() && queries.size() <= 1),
                 "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");
-        check(unsorted == null || pageSize == Integer.MAX_VALUE || queries.isEmpty(), "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
+        check(
+                unsorted == null || pageSize == Integer.MAX_VALUE || queries.isEmpty(),
+                "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
         read(queries, 0);
     }
 
     private List<RowQuery> partitions() {
         List<Bytes> keys = plan.where.partitionKeys(scope);
-        List<Slice> slices = plan.where.slices(scope);
+        List<Slice> slices = keys.isEmpty() ? List.of() : plan.where.slices(scope);
         var queries = new ArrayList<RowQuery>(keys.size());
         if (slices.isEmpty()) return queries;
         int resumed = last == null ? -1 : keys.indexOf(last.partitionKey());

@@ -60,7 +60,8 @@ final class Write {
                         present.apply(Bytes.EMPTY));
         // As in Cassandra, a static counter or list changes once for each row that is named.
         for (int left = Math.max(1, slices.size()); left > 0; left--) {
-            for (ColumnChange change : plan.changes) if (change.column().isStatic()) change.action().accept(statics);
+            for (ColumnChange change : plan.changes)
+                if (change.column().isStatic()) change.action().accept(statics);
         }
     }
 

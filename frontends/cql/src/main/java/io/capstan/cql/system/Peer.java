@@ -24,6 +24,7 @@ public record Peer(ClusterNode node, Address client, Address internal) {
         /// Null if the host is a name.
         public static @Nullable Address parse(String hostAndPort) {
             int colon = hostAndPort.lastIndexOf(':');
+            if (colon < 0) return null;
             String host = hostAndPort.substring(0, colon).replaceAll("[\\[\\]]|%.*", "");
             Bytes ip = Addresses.parse(host.equals("localhost") ? "127.0.0.1" : host);
             return ip == null

@@ -91,7 +91,9 @@ final class Calls {
     private CqlType vectorType() {
         for (Expression argument : arguments) {
             Term term = compiler.typed(argument);
-            if (term != null && term.type() instanceof CqlType.VectorType vector && vector.element() == Scalar.FLOAT) return vector;
+            if (term != null
+                    && term.type() instanceof CqlType.VectorType vector
+                    && vector.element() == Scalar.FLOAT) return vector;
         }
         throw invalid("Function system.{} requires a float vector argument", call.name());
     }

@@ -50,7 +50,10 @@ public final class Literals {
     static @Nullable Scalar preferredType(Expression.Literal literal) {
         return switch (literal.kind()) {
             case NULL -> null;
-            case STRING -> Scalar.TEXT;
+            case STRING ->
+                    literal.text().chars().allMatch(each -> each < 128)
+                            ? Scalar.ASCII
+                            : Scalar.TEXT;
             case INTEGER -> {
                 int bits =
                         literal.text().length() > 40

@@ -207,7 +207,10 @@ public final class Operations {
 
     /// Cassandra makes a decimal of a small number by way of a double, which shows in the scale.
     private static BigDecimal exact(Scalar result, Number number) {
-        boolean viaDouble = result == Scalar.DECIMAL && (number instanceof Float || (number instanceof Long whole && whole >> 53 == whole >> 63));
+        boolean viaDouble =
+                result == Scalar.DECIMAL
+                        && (number instanceof Float
+                                || (number instanceof Long whole && whole >> 53 == whole >> 63));
         return Numbers.bounded(Numbers.exact(viaDouble ? (Number) number.doubleValue() : number));
     }
 
@@ -260,7 +263,13 @@ public final class Operations {
                     Bytes value = operand.evaluate(scope);
                     return value == null || value.isEmpty()
                             ? null
-                            : Numbers.of(type, apply(type, '*', Numbers.read(type, value), BigInteger.ONE.negate()));
+                            : Numbers.of(
+                                    type,
+                                    apply(
+                                            type,
+                                            '*',
+                                            Numbers.read(type, value),
+                                            BigInteger.ONE.negate()));
                 });
     }
 }

@@ -120,9 +120,12 @@ final class Relations {
                             scope -> {
                                 var values = new ArrayList<@Nullable Bytes>();
                                 for (Term term : terms) {
-                    check(!term.isUnset(scope), "Invalid unset value for tuple field number {}", values.size());
-                    values.add(term.evaluate(scope));
-                }
+                                    check(
+                                            !term.isUnset(scope),
+                                            "Invalid unset value for tuple field number {}",
+                                            values.size());
+                                    values.add(term.evaluate(scope));
+                                }
                                 return Elements.join(type, values);
                             });
                 });

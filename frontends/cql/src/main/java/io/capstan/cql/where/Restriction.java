@@ -72,8 +72,13 @@ record Restriction(
         if (form != Form.TUPLE) return List.of(value);
         var components = new ArrayList<Bytes>();
         for (Bytes each : Elements.split(type, value)) {
-            if (each == null && operator == Operator.IN) throw invalid("Invalid null value in condition for columns: {}", columns);
-            if (each == null) throw invalid("Invalid null value {}for column {}", operator.isSlice() ? "in condition " : "", columns.get(components.size()));
+            if (each == null && operator == Operator.IN)
+                throw invalid("Invalid null value in condition for columns: {}", columns);
+            if (each == null)
+                throw invalid(
+                        "Invalid null value {}for column {}",
+                        operator.isSlice() ? "in condition " : "",
+                        columns.get(components.size()));
             components.add(each);
         }
         return components;

@@ -50,7 +50,9 @@ public final class Where {
     private final boolean namesPartitions;
 
     public Where(List<Relation> relations, TermCompiler compiler) {
-        this(compiler.table(), relations.stream().map(relation -> Relations.compile(relation, compiler)));
+        this(
+                compiler.table(),
+                relations.stream().map(relation -> Relations.compile(relation, compiler)));
     }
 
     /// The key of an `INSERT`.
@@ -64,13 +66,17 @@ public final class Where {
                                         List.of(each.getKey()),
                                         Operator.EQ,
                                         List.of(each.getValue()),
-                                        false, null)));
+                                        false,
+                                        null)));
     }
 
     private Where(Table table, Stream<Restriction> restrictions) {
         this.table = table;
         restrictions.forEachOrdered(restriction -> {
-            check(all.size() < MAX_RELATIONS, "The WHERE clause has more than {} relations", MAX_RELATIONS);
+            check(
+                    all.size() < MAX_RELATIONS,
+                    "The WHERE clause has more than {} relations",
+                    MAX_RELATIONS);
             for (Restriction earlier : all) Relations.checkTogether(earlier, restriction);
             all.add(restriction);
         });
