@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests of the workload, as JSON with single quotes.
 ///
-/// An item has the keys `p` and `s`. A list item has the list `l` and its length `n`, and is in the
-/// group `g` of its last number. A short-lived item expires at `t`. The local index orders by `n`,
-/// and the global one by `g`.
+/// An item has the keys `p` and `s`. A list item has the list `l` and its length `n`, and its last
+/// number in `g`, so that a wrong entry of the index stays. A short-lived item expires at `t`. The
+/// local index orders by `n`, and the global one by `g`.
 final class ItemRequests {
     static final String TABLE = "items";
     static final String LOCAL_INDEX = "byLength";
@@ -91,7 +91,7 @@ final class ItemRequests {
                 + "]},':one':"
                 + number(1)
                 + ",':g':"
-                + number(number % 5)
+                + number(number)
                 + (expectedLength.orElse(0) == 0
                         ? ""
                         : ",':n':" + number(expectedLength.getAsLong()))
@@ -104,7 +104,7 @@ final class ItemRequests {
                 + ",'UpdateExpression':'SET t = :t, g = :g','ExpressionAttributeValues':{':t':"
                 + number(atSeconds)
                 + ",':g':"
-                + number(atSeconds % 5)
+                + number(atSeconds)
                 + "}}";
     }
 
