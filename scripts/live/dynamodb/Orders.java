@@ -3,8 +3,10 @@ import static software.amazon.awssdk.enhanced.dynamodb.model.QueryConditional.ke
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.enhanced.dynamodb.DynamoDbEnhancedClient;
 import software.amazon.awssdk.enhanced.dynamodb.DynamoDbTable;
 import software.amazon.awssdk.enhanced.dynamodb.TableSchema;
@@ -15,6 +17,8 @@ import software.amazon.awssdk.enhanced.dynamodb.mapper.annotations.DynamoDbSecon
 import software.amazon.awssdk.enhanced.dynamodb.mapper.annotations.DynamoDbSecondarySortKey;
 import software.amazon.awssdk.enhanced.dynamodb.mapper.annotations.DynamoDbSortKey;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
 import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
@@ -23,6 +27,9 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /// The Java SDK's enhanced client places orders in transactions with optimistic locking, and ships them. The argument is the endpoint.
 public final class Orders {
+    private static final RetryStrategy UNTIL_THE_NODE_IS_BACK = AwsRetryStrategy.standardRetryStrategy().toBuilder()
+            .maxAttempts(200).circuitBreakerEnabled(false).backoffStrategy(BackoffStrategy.fixedDelay(Duration.ofSeconds(1))).build();
+
     @DynamoDbBean
     public static final class Order {
         private String customer = "ada";
@@ -60,7 +67,8 @@ public final class Orders {
 
     public static void main(String[] arguments) throws InterruptedException {
         URI endpoint = URI.create(arguments[0]);
-        DynamoDbClient client = DynamoDbClient.builder().endpointOverride(endpoint).httpClient(UrlConnectionHttpClient.create()).build();
+        DynamoDbClient client = DynamoDbClient.builder().endpointOverride(endpoint).httpClient(UrlConnectionHttpClient.create())
+                .overrideConfiguration(configuration -> configuration.retryStrategy(UNTIL_THE_NODE_IS_BACK)).build();
         DynamoDbEnhancedClient enhanced = DynamoDbEnhancedClient.builder().dynamoDbClient(client).build();
         DynamoDbTable<Order> orders = enhanced.table("orders", TableSchema.fromBean(Order.class));
         orders.createTable();
