@@ -39,6 +39,7 @@ class DocsTest {
             List.of(
                     "mvn",
                     "git",
+                    "aws",
                     "seq",
                     "awk",
                     "kill",
