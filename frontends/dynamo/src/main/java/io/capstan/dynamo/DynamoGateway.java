@@ -19,7 +19,9 @@ import io.capstan.serving.json.Json;
 import io.capstan.serving.json.MalformedJson;
 import io.capstan.serving.json.library.JsonText;
 import io.capstan.serving.session.User;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -33,7 +35,7 @@ public final class DynamoGateway implements Gateway.OverHttp {
     /// The largest request. A larger one gets status 413.
     private static final int MAX_REQUEST_BYTES = 16 << 20;
 
-    /// A larger request is parsed off the loop.
+    /// A larger request is parsed, and a larger answer printed, off the loop.
     private static final int LOOP_BYTES = 128 << 10;
 
     private static final String DEFAULT_REGION = "us-east-1";
@@ -197,7 +199,20 @@ public final class DynamoGateway implements Gateway.OverHttp {
     }
 
     private void respond(HttpExchange exchange, int status, Json answer) {
-        Bytes body = JsonText.print(answer);
+        if (bytesLeft(answer, LOOP_BYTES) >= 0) send(exchange, status, JsonText.print(answer));
+        else node.loop().offload(() -> JsonText.print(answer), body -> send(exchange, status, body), defect -> respond(exchange, 500, errorOf(defect).body()));
+    }
+
+    /// About what is left of `bytes` after the text of this value. It stops once that is negative.
+    private static int bytesLeft(Json json, int bytes) {
+        int left = bytes - (json instanceof Json.Str(String text) ? text.length() : 8);
+        Iterator<Json> parts = json instanceof Json.Obj object ? object.members().values().iterator()
+                : json instanceof Json.Arr array ? array.elements().iterator() : Collections.emptyIterator();
+        while (left >= 0 && parts.hasNext()) left = bytesLeft(parts.next(), left);
+        return left;
+    }
+
+    private void send(HttpExchange exchange, int status, Bytes body) {
         CRC32 checksum = new CRC32();
         body.addTo(checksum);
         exchange.respond(

@@ -139,6 +139,11 @@ final class PagedRead {
         isFull = found.size() == limit || bytes + fetchedBytes >= PAGE_BYTES;
     }
 
+    /// Whether filtering and converting the page would hold up the loop.
+    boolean isLarge() {
+        return bytes + fetchedBytes > PAGE_BYTES / 16;
+    }
+
     List<Item> found() {
         return found;
     }

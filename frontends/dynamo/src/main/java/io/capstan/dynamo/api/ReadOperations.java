@@ -66,7 +66,7 @@ final class ReadOperations {
                     "The provided starting key does not match the range key predicate");
         boolean isBackward = input.has("ScanIndexForward") && !input.flag("ScanIndexForward");
         return (range == null ? Deferred.done() : read.read(range, isBackward, after, limit()))
-                .map(_ -> answer(table, index, read));
+                .then(_ -> answerOffLoopIfLarge(table, index, read));
     }
 
     static Deferred<Json.Obj> scan(Call call) {
@@ -101,7 +101,7 @@ final class ReadOperations {
                             + total
                             + " Segment: "
                             + segment);
-        return read.read(range, false, after, limit()).map(_ -> answer(table, index, read));
+        return read.read(range, false, after, limit()).then(_ -> answerOffLoopIfLarge(table, index, read));
     }
 
     private static @Nullable Item startKey(Input input) {
@@ -188,6 +188,10 @@ final class ReadOperations {
                             + index.name()
                             + " does not project one or more filter attributes: "
                             + filtered);
+    }
+
+    private Deferred<Json.Obj> answerOffLoopIfLarge(Table table, @Nullable SecondaryIndex index, PagedRead read) {
+        return read.isLarge() ? Deferred.offload(call.backend().node().loop(), () -> answer(table, index, read)) : Deferred.of(answer(table, index, read));
     }
 
     private Json.Obj answer(Table table, @Nullable SecondaryIndex index, PagedRead read) {

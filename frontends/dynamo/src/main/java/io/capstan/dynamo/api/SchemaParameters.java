@@ -137,8 +137,8 @@ final class SchemaParameters {
         return new SecondaryIndex(id, name, isGlobal, key, type, included);
     }
 
-    /// Each definition must be that of a key attribute of the table or an index.
-    void checkAgainst(WriteRules rules) {
+    /// For a new table, each definition must be that of a key attribute of the table or an index.
+    void checkAgainst(WriteRules rules, boolean isNew) {
         List<KeySchema.Attribute> used = rules.keyAttributes();
         for (KeySchema.Attribute attribute : used)
             if (types.getOrDefault(attribute.name(), attribute.type()) != attribute.type())
@@ -157,7 +157,7 @@ final class SchemaParameters {
                     "Number of projected attributes in all indexes exceeds limit of 100, number of projected attributes: "
                             + included);
         List<String> names = used.stream().map(KeySchema.Attribute::name).toList();
-        if (names.containsAll(types.keySet())) return;
+        if (!isNew || names.containsAll(types.keySet())) return;
         throw ApiException.invalidParameter(
                 rules.indexes().isEmpty()
                         ? "Number of attributes in KeySchema does not exactly match number of attributes defined in AttributeDefinitions"

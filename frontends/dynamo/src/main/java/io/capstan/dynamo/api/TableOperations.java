@@ -57,7 +57,7 @@ final class TableOperations {
                         schema.indexes(input, key),
                         stream(input, call.nowMillis()),
                         "");
-        schema.checkAgainst(rules);
+        schema.checkAgainst(rules, true);
         TableDefinition table =
                 new TableDefinition(
                         call.table(Privilege.CREATE),

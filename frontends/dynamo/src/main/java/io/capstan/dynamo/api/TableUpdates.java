@@ -168,7 +168,7 @@ final class TableUpdates {
                         .withIndexes(
                                 Stream.concat(table.rules().indexes().stream(), Stream.of(index))
                                         .toList());
-        schema.checkAgainst(rules);
+        schema.checkAgainst(rules, false);
         return table.with(rules).with(table.progress().withFill(rules.revision(), index.id()));
     }
 

@@ -95,6 +95,17 @@ public record ItemWrite(Kind kind, Item item, Update update, ItemCondition condi
             index.check(written, kept, kind == Kind.UPDATE);
     }
 
+    /// DynamoDB has other words for a fault that only the stored item shows.
+    private void checkComputedIndexKeys(WriteRules rules, Item updated, Item old) {
+        try {
+            checkIndexKeys(rules, updated, old);
+        } catch (ApiException e) {
+            String attempt = "The update expression attempted to update the secondary index key ";
+            if (e.text().contains("Type mismatch for Index Key")) throw ApiException.validation(attempt + "to unsupported type");
+            throw e.text().contains("Size limit exceeded for Index Key") ? ApiException.validation(attempt + "beyond allowed size limits") : e;
+        }
+    }
+
     public boolean isAllowed(@Nullable Item old) {
         return condition.holds(old == null ? Item.EMPTY : old);
     }
@@ -110,7 +121,7 @@ public record ItemWrite(Kind kind, Item item, Update update, ItemCondition condi
             }
             case UPDATE -> {
                 Item updated = update.apply(old == null ? item : old);
-                checkIndexKeys(rules, updated, old == null ? Item.EMPTY : old);
+                checkComputedIndexKeys(rules, updated, old == null ? Item.EMPTY : old);
                 yield old == null && update.onlyRemoves() ? null : updated;
             }
         };

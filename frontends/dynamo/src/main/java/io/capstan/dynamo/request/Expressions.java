@@ -56,6 +56,9 @@ public record Expressions(
         }
     }
 
+    /// The most bytes of a request's `:values`. More are refused.
+    private static final int MAX_VALUE_BYTES = 2 << 20;
+
     private static final Update NO_UPDATE = new Update(List.of());
 
     public static Expressions of(Input request, Use use) {
@@ -115,6 +118,8 @@ public record Expressions(
                                 : e;
                     }
                 });
+        if (values.values().stream().mapToLong(Value::size).sum() > MAX_VALUE_BYTES)
+            throw ApiException.validation("ExpressionAttributeValues has exceeded the maximum allowed size of 2 MB");
         if (values.isEmpty())
             throw ApiException.validation("ExpressionAttributeValues must not be empty");
         return values;

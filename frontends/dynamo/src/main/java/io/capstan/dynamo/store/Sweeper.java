@@ -23,6 +23,9 @@ public final class Sweeper {
     /// A table whose shards do not answer holds up the others no longer than this.
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
+    /// Keeps a sweep of many tables from taking a node's time.
+    private static final Duration TABLE_PAUSE = Duration.ofMillis(10);
+
     private final GatewayNode node;
     private final Catalog catalog;
     private final TableChanges changes;
@@ -94,8 +97,7 @@ public final class Sweeper {
                         Deferred.until(() ->
                                 tables.isEmpty()
                                         ? Deferred.of(true)
-                                        : storage.bestEffort(
-                                                sweep(tables.remove()), MAX_WAIT, false)));
+                                        : storage.pause(TABLE_PAUSE).then(_ -> storage.bestEffort(sweep(tables.remove()), MAX_WAIT, false))));
     }
 
     private Deferred<Boolean> sweep(Table table) {
