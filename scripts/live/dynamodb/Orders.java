@@ -25,10 +25,15 @@ import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
 import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
-/// The Java SDK's enhanced client places orders in transactions with optimistic locking, and ships them. The argument is the endpoint.
+/// The Java SDK's enhanced client places orders in transactions with optimistic locking, and ships
+/// them. The argument is the endpoint.
 public final class Orders {
-    private static final RetryStrategy UNTIL_THE_NODE_IS_BACK = AwsRetryStrategy.standardRetryStrategy().toBuilder()
-            .maxAttempts(200).circuitBreakerEnabled(false).backoffStrategy(BackoffStrategy.fixedDelay(Duration.ofSeconds(1))).build();
+    private static final RetryStrategy UNTIL_THE_NODE_IS_BACK =
+            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                    .maxAttempts(200)
+                    .circuitBreakerEnabled(false)
+                    .backoffStrategy(BackoffStrategy.fixedDelay(Duration.ofSeconds(1)))
+                    .build();
 
     @DynamoDbBean
     public static final class Order {
@@ -39,42 +44,74 @@ public final class Orders {
         private Long version;
 
         @DynamoDbPartitionKey
-        public String getCustomer() { return customer; }
+        public String getCustomer() {
+            return customer;
+        }
 
         @DynamoDbSortKey
         @DynamoDbSecondarySortKey(indexNames = "byState")
-        public Integer getNumber() { return number; }
+        public Integer getNumber() {
+            return number;
+        }
 
         @DynamoDbSecondarySortKey(indexNames = "byPrice")
-        public Integer getPrice() { return price; }
+        public Integer getPrice() {
+            return price;
+        }
 
         @DynamoDbSecondaryPartitionKey(indexNames = "byState")
-        public String getState() { return state; }
+        public String getState() {
+            return state;
+        }
 
         @DynamoDbVersionAttribute
-        public Long getVersion() { return version; }
+        public Long getVersion() {
+            return version;
+        }
 
-        public void setCustomer(String value) { customer = value; }
+        public void setCustomer(String value) {
+            customer = value;
+        }
 
-        public void setNumber(Integer value) { number = value; }
+        public void setNumber(Integer value) {
+            number = value;
+        }
 
-        public void setPrice(Integer value) { price = value; }
+        public void setPrice(Integer value) {
+            price = value;
+        }
 
-        public void setState(String value) { state = value; }
+        public void setState(String value) {
+            state = value;
+        }
 
-        public void setVersion(Long value) { version = value; }
+        public void setVersion(Long value) {
+            version = value;
+        }
     }
 
     public static void main(String[] arguments) throws InterruptedException {
         URI endpoint = URI.create(arguments[0]);
-        DynamoDbClient client = DynamoDbClient.builder().endpointOverride(endpoint).httpClient(UrlConnectionHttpClient.create())
-                .overrideConfiguration(configuration -> configuration.retryStrategy(UNTIL_THE_NODE_IS_BACK)).build();
-        DynamoDbEnhancedClient enhanced = DynamoDbEnhancedClient.builder().dynamoDbClient(client).build();
+        DynamoDbClient client =
+                DynamoDbClient.builder()
+                        .endpointOverride(endpoint)
+                        .httpClient(UrlConnectionHttpClient.create())
+                        .overrideConfiguration(configuration ->
+                                configuration.retryStrategy(UNTIL_THE_NODE_IS_BACK))
+                        .build();
+        DynamoDbEnhancedClient enhanced =
+                DynamoDbEnhancedClient.builder().dynamoDbClient(client).build();
         DynamoDbTable<Order> orders = enhanced.table("orders", TableSchema.fromBean(Order.class));
         orders.createTable();
         client.waiter().waitUntilTableExists(table -> table.tableName("orders"));
-        String stream = client.updateTable(table -> table.tableName("orders")
-                .streamSpecification(enabled -> enabled.streamEnabled(true).streamViewType(StreamViewType.KEYS_ONLY))).tableDescription().latestStreamArn();
+        String stream =
+                client.updateTable(table ->
+                                table.tableName("orders")
+                                        .streamSpecification(enabled ->
+                                                enabled.streamEnabled(true)
+                                                        .streamViewType(StreamViewType.KEYS_ONLY)))
+                        .tableDescription()
+                        .latestStreamArn();
         orders.putItem(order(0));
 
         int placed = 0;
@@ -83,7 +120,8 @@ public final class Orders {
             order.setPrice(-placed);
             order.setState("placed");
             Order summary = read(orders, 0);
-            enhanced.transactWriteItems(transaction -> transaction.addPutItem(orders, order).addUpdateItem(orders, summary));
+            enhanced.transactWriteItems(transaction ->
+                    transaction.addPutItem(orders, order).addUpdateItem(orders, summary));
             ship(orders, read(orders, placed));
             System.out.println("order " + placed);
             Thread.sleep(100);
@@ -119,17 +157,36 @@ public final class Orders {
         }
     }
 
-    private static List<Integer> numbersIn(DynamoDbTable<Order> orders, String index, String partition) {
-        return orders.index(index).query(query -> query.queryConditional(keyEqualTo(key -> key.partitionValue(partition))).limit(25)).stream()
-                .flatMap(page -> page.items().stream()).map(Order::getNumber).toList();
+    private static List<Integer> numbersIn(
+            DynamoDbTable<Order> orders, String index, String partition) {
+        return orders
+                .index(index)
+                .query(query ->
+                        query.queryConditional(keyEqualTo(key -> key.partitionValue(partition)))
+                                .limit(25))
+                .stream()
+                .flatMap(page -> page.items().stream())
+                .map(Order::getNumber)
+                .toList();
     }
 
     private static int records(URI endpoint, String stream) {
-        DynamoDbStreamsClient streams = DynamoDbStreamsClient.builder().endpointOverride(endpoint).httpClient(UrlConnectionHttpClient.create()).build();
+        DynamoDbStreamsClient streams =
+                DynamoDbStreamsClient.builder()
+                        .endpointOverride(endpoint)
+                        .httpClient(UrlConnectionHttpClient.create())
+                        .build();
         int records = 0;
-        for (var shard : streams.describeStream(describe -> describe.streamArn(stream)).streamDescription().shards()) {
+        for (var shard :
+                streams.describeStream(describe -> describe.streamArn(stream))
+                        .streamDescription()
+                        .shards()) {
             String[] iterator = {
-                streams.getShardIterator(get -> get.streamArn(stream).shardId(shard.shardId()).shardIteratorType(ShardIteratorType.TRIM_HORIZON)).shardIterator()
+                streams.getShardIterator(get ->
+                                get.streamArn(stream)
+                                        .shardId(shard.shardId())
+                                        .shardIteratorType(ShardIteratorType.TRIM_HORIZON))
+                        .shardIterator()
             };
             for (int found = 1; found > 0; records += found) {
                 var page = streams.getRecords(get -> get.shardIterator(iterator[0]));
@@ -141,6 +198,7 @@ public final class Orders {
     }
 
     private static void expect(String what, Object actual, Object wanted) {
-        if (!wanted.equals(actual)) throw new AssertionError(what + ": " + actual + " instead of " + wanted);
+        if (!wanted.equals(actual))
+            throw new AssertionError(what + ": " + actual + " instead of " + wanted);
     }
 }

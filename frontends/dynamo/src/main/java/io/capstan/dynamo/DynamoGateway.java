@@ -200,14 +200,23 @@ public final class DynamoGateway implements Gateway.OverHttp {
 
     private void respond(HttpExchange exchange, int status, Json answer) {
         if (bytesLeft(answer, LOOP_BYTES) >= 0) send(exchange, status, JsonText.print(answer));
-        else node.loop().offload(() -> JsonText.print(answer), body -> send(exchange, status, body), defect -> respond(exchange, 500, errorOf(defect).body()));
+        else
+            node.loop()
+                    .offload(
+                            () -> JsonText.print(answer),
+                            body -> send(exchange, status, body),
+                            defect -> respond(exchange, 500, errorOf(defect).body()));
     }
 
     /// About what is left of `bytes` after the text of this value. It stops once that is negative.
     private static int bytesLeft(Json json, int bytes) {
         int left = bytes - (json instanceof Json.Str(String text) ? text.length() : 8);
-        Iterator<Json> parts = json instanceof Json.Obj object ? object.members().values().iterator()
-                : json instanceof Json.Arr array ? array.elements().iterator() : Collections.emptyIterator();
+        Iterator<Json> parts =
+                json instanceof Json.Obj object
+                        ? object.members().values().iterator()
+                        : json instanceof Json.Arr array
+                                ? array.elements().iterator()
+                                : Collections.emptyIterator();
         while (left >= 0 && parts.hasNext()) left = bytesLeft(parts.next(), left);
         return left;
     }

@@ -101,7 +101,8 @@ final class ReadOperations {
                             + total
                             + " Segment: "
                             + segment);
-        return read.read(range, false, after, limit()).then(_ -> answerOffLoopIfLarge(table, index, read));
+        return read.read(range, false, after, limit())
+                .then(_ -> answerOffLoopIfLarge(table, index, read));
     }
 
     private static @Nullable Item startKey(Input input) {
@@ -190,8 +191,11 @@ final class ReadOperations {
                             + filtered);
     }
 
-    private Deferred<Json.Obj> answerOffLoopIfLarge(Table table, @Nullable SecondaryIndex index, PagedRead read) {
-        return read.isLarge() ? Deferred.offload(call.backend().node().loop(), () -> answer(table, index, read)) : Deferred.of(answer(table, index, read));
+    private Deferred<Json.Obj> answerOffLoopIfLarge(
+            Table table, @Nullable SecondaryIndex index, PagedRead read) {
+        return read.isLarge()
+                ? Deferred.offload(call.backend().node().loop(), () -> answer(table, index, read))
+                : Deferred.of(answer(table, index, read));
     }
 
     private Json.Obj answer(Table table, @Nullable SecondaryIndex index, PagedRead read) {

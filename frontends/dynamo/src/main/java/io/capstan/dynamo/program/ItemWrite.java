@@ -101,8 +101,11 @@ public record ItemWrite(Kind kind, Item item, Update update, ItemCondition condi
             checkIndexKeys(rules, updated, old);
         } catch (ApiException e) {
             String attempt = "The update expression attempted to update the secondary index key ";
-            if (e.text().contains("Type mismatch for Index Key")) throw ApiException.validation(attempt + "to unsupported type");
-            throw e.text().contains("Size limit exceeded for Index Key") ? ApiException.validation(attempt + "beyond allowed size limits") : e;
+            if (e.text().contains("Type mismatch for Index Key"))
+                throw ApiException.validation(attempt + "to unsupported type");
+            throw e.text().contains("Size limit exceeded for Index Key")
+                    ? ApiException.validation(attempt + "beyond allowed size limits")
+                    : e;
         }
     }
 

@@ -119,7 +119,8 @@ public record Expressions(
                     }
                 });
         if (values.values().stream().mapToLong(Value::size).sum() > MAX_VALUE_BYTES)
-            throw ApiException.validation("ExpressionAttributeValues has exceeded the maximum allowed size of 2 MB");
+            throw ApiException.validation(
+                    "ExpressionAttributeValues has exceeded the maximum allowed size of 2 MB");
         if (values.isEmpty())
             throw ApiException.validation("ExpressionAttributeValues must not be empty");
         return values;

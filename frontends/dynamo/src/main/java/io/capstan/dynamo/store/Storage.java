@@ -31,6 +31,22 @@ import java.util.function.Consumer;
 public record Storage(Cluster cluster, GatewayLoop loop) {
     static final List<Consistency> LATEST = List.of(Consistency.LINEARIZABLE);
 
+    /// The refusals that a repetition would meet again. All others get status 503, which the SDKs
+    /// retry.
+    private static final List<ErrorCode> LASTING =
+            List.of(
+                    ErrorCode.LEVEL_UNAVAILABLE,
+                    ErrorCode.BELOW_FLOOR,
+                    ErrorCode.TABLE_EXISTS,
+                    ErrorCode.IMPOSSIBLE_POLICY,
+                    ErrorCode.NOT_ENOUGH_NODES,
+                    ErrorCode.KEY_TOO_LARGE,
+                    ErrorCode.VALUE_TOO_LARGE,
+                    ErrorCode.TOO_MANY_PARTS,
+                    ErrorCode.MALFORMED,
+                    ErrorCode.TRANSACTION_TOO_LARGE,
+                    ErrorCode.NOT_TRANSACTIONAL);
+
     Deferred<Result> submit(TableId table, List<Consistency> levels, Operation operation) {
         Deferred<Result> result = new Deferred<>();
         cluster.submit(
@@ -154,10 +170,6 @@ public record Storage(Cluster cluster, GatewayLoop loop) {
                 || code == ErrorCode.ROW_LOCKED)
             return new ApiException(
                     ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
-        boolean isLasting =
-                code.retry() == ErrorCode.Retry.NEVER
-                        || code == ErrorCode.IMPOSSIBLE_POLICY
-                        || code == ErrorCode.NOT_ENOUGH_NODES;
-        return isLasting ? ApiException.validation(message) : unavailable(message);
+        return LASTING.contains(code) ? ApiException.validation(message) : unavailable(message);
     }
 }

@@ -97,7 +97,12 @@ public final class Sweeper {
                         Deferred.until(() ->
                                 tables.isEmpty()
                                         ? Deferred.of(true)
-                                        : storage.pause(TABLE_PAUSE).then(_ -> storage.bestEffort(sweep(tables.remove()), MAX_WAIT, false))));
+                                        : storage.pause(TABLE_PAUSE)
+                                                .then(_ ->
+                                                        storage.bestEffort(
+                                                                sweep(tables.remove()),
+                                                                MAX_WAIT,
+                                                                false))));
     }
 
     private Deferred<Boolean> sweep(Table table) {
