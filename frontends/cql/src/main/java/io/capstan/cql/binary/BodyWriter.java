@@ -1,5 +1,6 @@
 package io.capstan.cql.binary;
 
+import static io.capstan.cql.error.CqlException.invalid;
 import java.util.Arrays;
 import io.capstan.core.Bytes;
 import java.util.List;
@@ -9,6 +10,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /// Writes the notation of the native protocol (section 3 of its specification) to a growing array.
 public final class BodyWriter {
     private static final int MAX_STRING_BYTES = 0xFFFF;
+
+    /// Whatever would be larger, such as a result without pages, is refused.
+    public static final int MAX_BYTES = 64 << 20;
 
     private byte[] array;
     private int length;
@@ -105,7 +109,8 @@ public final class BodyWriter {
     }
 
     private void makeRoom(int bytes) {
-        if (length + bytes > array.length)
-            array = Arrays.copyOf(array, Math.max(2 * array.length, length + bytes));
+        if (length + bytes <= array.length) return;
+        if (bytes > MAX_BYTES - length) throw invalid("The result is larger than {} MiB; ask for pages, or for fewer rows", MAX_BYTES >> 20);
+        array = Arrays.copyOf(array, Math.clamp(2L * array.length, length + bytes, MAX_BYTES));
     }
 }

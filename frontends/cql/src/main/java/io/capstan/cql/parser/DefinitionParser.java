@@ -1,5 +1,6 @@
 package io.capstan.cql.parser;
 
+import static io.capstan.cql.error.CqlException.check;
 import java.util.ArrayList;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.syntax.Definition;
@@ -58,9 +59,12 @@ final class DefinitionParser {
         boolean custom = in.take("custom");
         if (!in.take("index")) throw in.unexpected();
         boolean lenient = ifNotExists();
+        String keyspace = in.peek(1).is(".") && !in.at("on") ? in.name() : null;
+        in.take(".");
         String name = in.at("on") ? null : in.name();
         in.expect("on");
         QualifiedName table = in.qualifiedName();
+        check(keyspace == null || keyspace.equals(table.keyspace()), "Keyspace name '{}' doesn't match index name '{}'", table.keyspace(), keyspace + "." + name);
         List<Definition.IndexTarget> targets = in.enclosed("(", ")", this::indexTarget);
         String using = in.take("using") ? in.expect(Sort.STRING) : null;
         return new Definition.CreateIndex(

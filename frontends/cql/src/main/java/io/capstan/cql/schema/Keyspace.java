@@ -20,6 +20,9 @@ public record Keyspace(
         boolean durableWrites,
         SortedMap<String, UserType> types,
         SortedMap<String, Table> tables) {
+    /// A type of vectors with more is refused.
+    private static final int MAX_VECTOR_SCALARS = 65_536;
+
     /// The number of replicas that the replication options ask for, over all data centres.
     public int replicas() {
         return replication.entrySet().stream()
@@ -91,7 +94,9 @@ public record Keyspace(
                         dimension > 0,
                         "vectors may only have positive dimensions; given {}",
                         dimension);
-                yield new CqlType.VectorType(resolve(element, true), dimension);
+                var vector = new CqlType.VectorType(resolve(element, true), dimension);
+                check(vector.leastScalars() <= MAX_VECTOR_SCALARS, "A value of type {} would have more than {} parts", vector, MAX_VECTOR_SCALARS);
+                yield vector;
             }
             case TypeName.User user -> {
                 check(

@@ -77,6 +77,8 @@ final class CqlSession implements GatewaySession {
         return user;
     }
 
+    boolean isEnding() { return phase == Phase.ENDING; }
+
     RowStore store() {
         if (store == null) store = shared.store.as(user);
         return store;

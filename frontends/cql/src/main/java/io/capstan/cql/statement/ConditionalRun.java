@@ -134,8 +134,7 @@ final class ConditionalRun implements RowStore.Decision {
         var noRow = new RowValues(table, key, statics, null, 0);
         shown =
                 rows.isEmpty()
-                                && statics.cells().all().stream()
-                                        .anyMatch(cell -> isShown(table.column(cell.column())))
+                                && table.columns().stream().anyMatch(column -> column.isStatic() && isShown(column) && !noRow.cells(column).isEmpty())
                         ? List.of(noRow)
                         : List.copyOf(rows.values());
         try {

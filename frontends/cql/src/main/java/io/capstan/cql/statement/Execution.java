@@ -46,6 +46,9 @@ public interface Execution {
     /// Lets the node do other work, and then runs the step.
     void later(Runnable step);
 
+    /// Whether nobody waits for the answer any more.
+    boolean isAbandoned();
+
     void answer(Response response);
 
     /// Answers with the error; anything but a [CqlException] is a defect.

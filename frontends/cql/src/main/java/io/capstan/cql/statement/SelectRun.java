@@ -1,5 +1,6 @@
 package io.capstan.cql.statement;
 
+import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.term.Aggregate;
 import java.util.ArrayList;
 import io.capstan.cql.binary.BodyWriter;
@@ -30,8 +31,7 @@ final class SelectRun implements RowVisitor {
     /// A page ends early at this size.
     private static final int FULL_PAGE_BYTES = 4 << 20;
 
-    /// A larger result without paging is refused.
-    private static final int MAX_RESULT_BYTES = 64 << 20;
+    
 
     private static final int ROWS_PER_FETCH = 1000;
 
@@ -163,6 +163,7 @@ final class SelectRun implements RowVisitor {
     @Override
     public Next visit(Bytes partitionKey, LiveRow storedStatics, @Nullable LiveRow storedRow) {
         try {
+            if (execution.isAbandoned()) throw new CqlException(ErrorKind.OVERLOADED, "the connection is ending; read from another node");
             LiveRow statics = RowValues.current(plan.table, storedStatics);
             LiveRow row = storedRow == null ? null : RowValues.current(plan.table, storedRow);
             if (row == null ? statics.isEmpty() || plan.where.restrictsRows() : row.isEmpty())
@@ -220,10 +221,7 @@ final class SelectRun implements RowVisitor {
         int before = out.length();
         plan.selection.write(scope, out);
         bytes += out.length() - before;
-        check(
-                bytes <= MAX_RESULT_BYTES,
-                "The result is larger than {} MiB; ask for pages, or for fewer rows",
-                MAX_RESULT_BYTES >> 20);
+        if (bytes > BodyWriter.MAX_BYTES) throw invalid("The rows to sort are larger than {} bytes", BodyWriter.MAX_BYTES);
         rows++;
         rowsOfPartition++;
         if (unsorted != null) {

@@ -88,15 +88,12 @@ final class Selection {
             for (Term term : terms) out.value(term.evaluate(scope));
             return;
         }
-        var text = new StringJoiner(", ", "{", "}");
+        var text = new BodyWriter();
         for (int i = 0; i < terms.size(); i++) {
             String name = slots.get(i).name();
             String key = name.equals(name.toLowerCase(Locale.ROOT)) ? name : '"' + name + '"';
-            text.add(
-                    JsonValues.quote(key)
-                            + ": "
-                            + JsonValues.print(terms.get(i).type(), terms.get(i).evaluate(scope)));
+            text.raw(Bytes.utf8((i == 0 ? "{" : ", ") + JsonValues.quote(key) + ": " + JsonValues.print(terms.get(i).type(), terms.get(i).evaluate(scope))));
         }
-        out.value(Bytes.utf8(text.toString()));
+        out.value(text.int8('}').toBytes());
     }
 }

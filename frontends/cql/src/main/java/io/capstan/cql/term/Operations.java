@@ -193,10 +193,11 @@ public final class Operations {
         if (type != Scalar.DECIMAL && b.signum() == 0 && (operator == '/' || operator == '%'))
             throw new ArithmeticException(
                     type.width() > 0 ? "/ by zero" : "BigInteger divide by zero");
+        MathContext precision = type == Scalar.DECIMAL ? PRECISION : MathContext.UNLIMITED;
         return switch (operator) {
-            case '+' -> a.add(b, PRECISION);
-            case '-' -> a.subtract(b, PRECISION);
-            case '*' -> a.multiply(b, PRECISION);
+            case '+' -> a.add(b, precision);
+            case '-' -> a.subtract(b, precision);
+            case '*' -> a.multiply(b, precision);
             case '%' -> a.remainder(b);
             default ->
                     type == Scalar.DECIMAL

@@ -1,5 +1,7 @@
 package io.capstan.cql.term;
 
+import java.time.DateTimeException;
+import static io.capstan.cql.error.CqlException.invalid;
 import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.cql.type.CqlType;
@@ -41,7 +43,11 @@ record Overload(List<CqlType> parameters, CqlType result, Body body) {
                         if (value == null || (value.isEmpty() && !hasEmpty)) return null;
                         values.add(value);
                     }
-                    return body.apply(values, scope);
+                    try {
+                return body.apply(values, scope);
+            } catch (ArithmeticException | DateTimeException e) {
+                throw invalid("Function {} failed: {}", name, e.getMessage());
+            }
                 });
     }
 }

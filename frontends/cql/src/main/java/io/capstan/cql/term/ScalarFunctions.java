@@ -166,7 +166,7 @@ final class ScalarFunctions {
                         + step.days() * Temporals.MILLIS_PER_DAY
                         + step.nanos() / 1_000_000;
         if (length == 0) return millis;
-        long count = (millis - start) / length + 1;
+        long count = Math.subtractExact(millis, start) / length + 1;
         while (Operations.plus(start, step, count) > millis) count--;
         return Operations.plus(start, step, count);
     }

@@ -24,6 +24,10 @@ public final class TermCompiler {
     /// An aggregate function in a selector, and its argument.
     public record Aggregation(Supplier<Aggregate> start, Term argument) {}
 
+    /// A term may be compiled again once its type is known, so nesting multiplies the work. More is refused.
+    private static final int MAX_STEPS = 200_000;
+
+    private int steps;
     private final Keyspace keyspace;
     private final Table table;
     private final Markers markers;
@@ -141,6 +145,7 @@ public final class TermCompiler {
     }
 
     private Term computed(Expression value, @Nullable CqlType wanted) {
+        check(++steps <= MAX_STEPS, "The statement's terms are too complex to find their types");
         return switch (value) {
             case Call call when call.readsCell() -> CellSelectors.compile(this, call);
             case Call call -> new Calls(this, call).compile(wanted);

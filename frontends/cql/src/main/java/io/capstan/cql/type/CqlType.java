@@ -119,6 +119,12 @@ public sealed interface CqlType
         return test.test(this) || parts().stream().anyMatch(part -> part.refersTo(test));
     }
 
+    /// How many scalars a value without nulls has at least.
+    default long leastScalars() {
+        if (this instanceof Scalar || isCollection()) return 1;
+        return parts().stream().mapToLong(CqlType::leastScalars).sum() * (this instanceof VectorType vector ? vector.dimension : 1);
+    }
+
     /// How errors name a type that [#hasDuration].
     default String durationKind() {
         return this instanceof Scalar

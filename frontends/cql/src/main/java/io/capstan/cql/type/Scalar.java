@@ -1,5 +1,6 @@
 package io.capstan.cql.type;
 
+import java.util.UUID;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

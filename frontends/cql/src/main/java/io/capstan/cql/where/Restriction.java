@@ -68,6 +68,12 @@ record Restriction(
         return required(operands.getFirst(), scope);
     }
 
+    long token(Scope scope) {
+        Bytes value = value(scope);
+        check(!value.isEmpty(), "Invalid empty value for the partition key token");
+        return value.longAt(0);
+    }
+
     private List<Bytes> components(CqlType type, Bytes value) {
         if (form != Form.TUPLE) return List.of(value);
         var components = new ArrayList<Bytes>();

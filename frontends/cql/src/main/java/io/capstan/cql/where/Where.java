@@ -48,6 +48,10 @@ public final class Where {
     private final List<Restriction> sliced = new ArrayList<>();
 
     private final boolean namesPartitions;
+    private final boolean hasInOnPartition;
+    private final boolean namesRows;
+    /// Whether each clustering column has one value of its own, which is the usual case.
+    private final boolean namesOneRow;
 
     public Where(List<Relation> relations, TermCompiler compiler) {
         this(
@@ -87,12 +91,15 @@ public final class Where {
         namesPartitions =
                 onPartition.size() == table.partitionKey().size()
                         && onPartition.stream().allMatch(Restriction::isEquality);
+        hasInOnPartition = onPartition.stream().anyMatch(each -> each.operator() == Operator.IN);
         int next = 0;
         for (Restriction restriction : onClustering) {
             if (restriction.first().position() != next || restriction.isContains()) break;
             sliced.add(restriction);
             if (restriction.isEquality()) next += restriction.columns().size();
         }
+        namesRows = next == table.clustering().size();
+        namesOneRow = namesRows && !sliced.isEmpty() && sliced.stream().allMatch(each -> each.form() == Form.COLUMN && each.isSingleValue());
     }
 
     private static List<Restriction> on(List<Restriction> all, Predicate<Column> test) {
@@ -261,15 +268,11 @@ public final class Where {
 
     /// Whether every clustering column has its values listed.
     public boolean namesRows() {
-        return sliced.stream()
-                        .filter(Restriction::isEquality)
-                        .mapToInt(each -> each.columns().size())
-                        .sum()
-                == table.clustering().size();
+        return namesRows;
     }
 
     public boolean hasInOnPartition() {
-        return onPartition.stream().anyMatch(each -> each.operator() == Operator.IN);
+        return hasInOnPartition;
     }
 
     public boolean hasInOnClustering() {
@@ -295,13 +298,12 @@ public final class Where {
 
     /// In the order of their values, without repetitions.
     public List<Bytes> partitionKeys(Scope scope) {
-        if (onPartition.size() == 1 && onToken.isEmpty() && onPartition.getFirst().isSingleValue())
-            return List.of(partitionKey(List.of(onPartition.getFirst().value(scope))));
+        if (onToken.isEmpty() && !hasInOnPartition) return List.of(partitionKey(values(onPartition, scope)));
         var keys = new TreeMap<Bytes, Bytes>();
         for (List<Bytes> values : combinations(onPartition, scope))
             keys.put(Keys.clustering(table.partitionKey(), values), partitionKey(values));
         for (Restriction bound : onToken) {
-            long token = bound.value(scope).longAt(0);
+            long token = bound.token(scope);
             keys.values()
                     .removeIf(
                             key -> !bound.operator().accepts(Long.compare(Keys.token(key), token)));
@@ -338,7 +340,14 @@ public final class Where {
     }
 
     public List<Slice> slices(Scope scope) {
-        return Slices.of(table, sliced, scope);
+        if (!namesOneRow) return Slices.of(table, sliced, scope);
+        return List.of(Slice.of(Keys.clustering(table.clustering(), values(sliced, scope))));
+    }
+
+    private static List<Bytes> values(List<Restriction> equalities, Scope scope) {
+        var values = new ArrayList<Bytes>(equalities.size());
+        for (Restriction each : equalities) values.add(each.value(scope));
+        return values;
     }
 
     /// What to scan if the partitions are not named; nothing if the range of tokens is empty.
@@ -346,9 +355,7 @@ public final class Where {
         long first = Long.MIN_VALUE;
         long last = Long.MAX_VALUE;
         for (Restriction bound : onToken) {
-            Bytes value = bound.value(scope);
-            check(!value.isEmpty(), "Invalid empty value for the partition key token");
-            long token = value.longAt(0);
+            long token = bound.token(scope);
             Operator operator = bound.operator();
             if (operator == Operator.GT && token == Long.MAX_VALUE) return List.of();
             if (operator == Operator.EQ || operator.isLowerBound())
