@@ -360,3 +360,180 @@ SELECT floor(t, 1m), sum(v) FROM series GROUP BY k, floor(t, 1m)
 select /* a comment */ V from CASES.Series where K = 1 limit 1; -- another
 SELEC 1
 DROP KEYSPACE cases
+-- A second keyspace of the same name.
+CREATE KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
+USE "cases"
+CREATE TABLE shrunk (k int PRIMARY KEY, a int, b int)
+UPDATE shrunk SET a = 1 WHERE k = 1
+UPDATE shrunk USING TIMESTAMP 9000000000000000 SET a = 1 WHERE k = 2
+ALTER TABLE shrunk DROP a
+SELECT * FROM shrunk
+DROP TABLE shrunk
+CREATE TABLE t (key int, c int, d int, count int, ttl int, type text, json text, static int, values int, s int static, l list<int>, e set<int>, m map<int, int>, b blob, ts timestamp, u uuid, tu timeuuid, du duration, i inet, PRIMARY KEY (key, c, d))
+INSERT INTO t (key, c, d, count, ttl, type, json, static, values) VALUES (1, 1, 1, 1, 1, 'a', 'b', 1, 1)
+SELECT count, ttl, type, json, static, values, count(count), ttl(ttl) FROM t
+SELECT json FROM t
+SELECT JSON json, key AS "K", key AS k FROM t
+SELECT DISTINCT key, token(key) FROM t
+SELECT DISTINCT token(key) FROM t
+SELECT DISTINCT count(key) FROM t
+SELECT DISTINCT * FROM t
+SELECT count(*) AS n FROM t WHERE key = 7
+SELECT key, max(c) FROM t WHERE key = 7
+SELECT key, count(*) FROM t WHERE key = 7 GROUP BY key
+SELECT key, key FROM t
+INSERT INTO t (key, s) VALUES (2, 2)
+SELECT * FROM t WHERE key = 2
+SELECT key, s FROM t WHERE key = 2 AND c = 1
+SELECT count(*) FROM t WHERE key = 2
+SELECT * FROM t WHERE s = 2 ALLOW FILTERING
+SELECT * FROM t WHERE key = 2 ORDER BY c DESC, d DESC
+SELECT * FROM t WHERE key = 1 AND c = 1 ORDER BY d DESC
+SELECT * FROM t WHERE key = 1 AND c IN (1, 2) ORDER BY d DESC
+SELECT * FROM t WHERE key = 1 ORDER BY c DESC, c DESC
+SELECT key FROM t WHERE key IN (1, 2) ORDER BY c DESC
+SELECT key FROM t WHERE key = 1 AND c > 5 AND c < 1
+SELECT key FROM t WHERE key = 1 AND c >= 1 AND d = 1 ALLOW FILTERING
+SELECT key FROM t WHERE c = 1
+SELECT key FROM t WHERE d = 1
+SELECT key FROM t WHERE key > 1
+SELECT key FROM t WHERE token(key) > 0 AND key = 1
+SELECT key FROM t WHERE token(key) < 0 AND key > 0 ALLOW FILTERING
+SELECT key FROM t WHERE token(key) IN (1, 2)
+SELECT key FROM t WHERE token(key) != 1
+SELECT key FROM t WHERE token(key) = -9223372036854775808
+SELECT key FROM t WHERE token(key) < -9223372036854775808
+SELECT key FROM t WHERE key = 1 AND (c, d) != (1, 1)
+SELECT key FROM t WHERE key = 1 AND (c, d) IN ()
+SELECT key FROM t WHERE key = 1 AND (c, d) IN (1, 2)
+SELECT key FROM t WHERE key = 1 AND (c, d) = ()
+SELECT key FROM t WHERE key = 1 AND c = 1 AND (c, d) = (1, 1)
+SELECT key FROM t WHERE key = 1 AND (c) IN ((1)) AND (d) > (0)
+SELECT key FROM t WHERE key = 1 OR key = 2
+SELECT key FROM t WHERE key = c
+SELECT key FROM t WHERE key = (int) 1 AND c = 0 + 1 AND d = blobAsInt(intAsBlob(1))
+SELECT key FROM t WHERE key = max(1)
+SELECT key FROM t WHERE key = nothing(1)
+SELECT key FROM t WHERE key = ttl(count)
+SELECT key FROM t WHERE count = null ALLOW FILTERING
+SELECT key FROM t WHERE count IN (1, null) ALLOW FILTERING
+SELECT key FROM t WHERE l CONTAINS null ALLOW FILTERING
+SELECT key FROM t WHERE m CONTAINS KEY null ALLOW FILTERING
+SELECT key FROM t WHERE m[null] = 1 ALLOW FILTERING
+SELECT key FROM t WHERE m[1] = null ALLOW FILTERING
+SELECT key FROM t WHERE du = 1d ALLOW FILTERING
+SELECT key FROM t WHERE du > 1d ALLOW FILTERING
+SELECT key FROM t WHERE tu > maxTimeuuid('2013-01-01 00:05+0000') AND ts < currentTimestamp() - 1d AND ts > toTimestamp(now()) - 2d ALLOW FILTERING
+INSERT INTO t (key, c, d, u, tu, ts) VALUES (3, 1, 1, now(), now(), toTimestamp(now()))
+INSERT INTO t (key, c, d, ts) VALUES (3, 1, 1, toUnixTimestamp(now()))
+INSERT INTO t (key, c, d, tu) VALUES (3, 1, 1, uuid())
+INSERT INTO t (key, c, d, b) VALUES (3, 1, 1, now())
+INSERT INTO t (key, c, d, ts) VALUES (3, 1, 1, 'now')
+INSERT INTO t (key, c, d, ts) VALUES (3, 1, 1, '')
+INSERT INTO t (key, c, d, i) VALUES (3, 1, 1, '1.2.3.256.1')
+INSERT INTO t (key, c, d, du) VALUES (3, 1, 1, '1h30m')
+INSERT INTO t (key, c, d, du) VALUES (3, 1, 1, 5)
+INSERT INTO t (key, c, d, u) VALUES (3, 1, 1, 'f47ac10b-58cc-4372-a567-0e02b2c3d479')
+INSERT INTO t (key, c, d, count) VALUES (3, 1, 1, CAST(1.5 AS int))
+INSERT INTO t (key, c, d, type) VALUES (3, 1, 1, CAST(1 AS text))
+INSERT INTO t (key, c, d, l, e, m) VALUES (4, 1, 1, [1, 1 + 1], {(int) 2}, {1: -1})
+INSERT INTO t (key, c, d, l) VALUES (4, 1, 1, {})
+INSERT INTO t (key, c, d, e) VALUES (4, 1, 1, [])
+INSERT INTO t (key, c, d, m) VALUES (4, 1, 1, {1: 1, 1: 2})
+INSERT INTO t (key, c, d, m) VALUES (4, 1, 1, {1: null})
+INSERT INTO t (key, c, d, e) VALUES (4, 1, 1, {null})
+INSERT INTO t (key, c, d, count) VALUES (4, 1, 1, 1) USING TTL 1000 AND TIMESTAMP -5
+INSERT INTO t (key, c, d, count) VALUES (4, 1, 2, 1) USING TIMESTAMP -5
+INSERT INTO t (key, c, d, count) VALUES (4, 1, 2, 1) USING TIMESTAMP -9223372036854775808
+INSERT INTO t (key, c, d, count) VALUES (4, 1, 3, 1) USING TTL null
+INSERT INTO t (key, c, d) VALUES (null, 1, 3)
+INSERT INTO t (key, c, d) VALUES (blobAsInt(0x), 1, 3)
+INSERT INTO t (key, c, d, count) VALUES (5, blobAsInt(0x), 3, blobAsInt(0x))
+SELECT key, c, count, toJson(count), CAST(count AS text), count + 1 FROM t WHERE key = 5
+SELECT key, c, d, count, writetime(count), l, e, m FROM t WHERE key = 4 AND c = 1 AND d < 3
+SELECT writetime(l), maxwritetime(m), ttl(m[1]), writetime(e[2..]), writetime(m[9]) FROM t WHERE key = 4 LIMIT 1
+UPDATE t SET l = l + null, e = e - null, m = m + {} WHERE key = 4 AND c = 1 AND d = 1
+UPDATE t SET m = m - {1: 1} WHERE key = 4 AND c = 1 AND d = 1
+UPDATE t SET m = m - {1}, m[2] = 3, l = [0] + l, l = l + [9], l[0] = 7 WHERE key = 4 AND c = 1 AND d = 1
+UPDATE t SET l = [1], l = l + [9] WHERE key = 4 AND c = 1 AND d = 1
+UPDATE t SET e = {1} + e WHERE key = 4 AND c = 1 AND d = 1
+DELETE l[0], l[0], e[2], m[77] FROM t WHERE key = 4 AND c = 1 AND d = 1
+DELETE l[-1] FROM t WHERE key = 4 AND c = 1 AND d = 1
+SELECT l, e, m FROM t WHERE key = 4 LIMIT 1
+UPDATE t SET count = 1 WHERE key = 9 AND c = 1 AND d = 1 IF NOT EXISTS
+UPDATE t SET count = 1 WHERE key = 9 AND c = 1 AND d = 1 IF count = null
+UPDATE t SET count = 2 WHERE key = 9 AND c = 1 AND d = 1 IF count = 1 AND count = 2
+UPDATE t SET count = 2 WHERE key = 9 AND c = 1 AND d = 1 IF count > 0 AND count < 5 AND l = [] AND e = null
+UPDATE t SET count = 2 WHERE key = 9 AND c = 1 AND d = 1 IF nothing = 1
+UPDATE t SET count = 2 WHERE key = 9 AND c = 1 AND d = 1 IF m[null] = 1
+UPDATE t SET count = 2 WHERE key = 9 AND c = 1 AND d = 1 IF count IN null
+UPDATE t SET s = 2 WHERE key = 10 IF EXISTS
+UPDATE t SET s = 2 WHERE key = 9 IF EXISTS
+UPDATE t SET s = 2 WHERE key = 9 IF count = 2
+DELETE s FROM t WHERE key = 9 IF count = 2
+DELETE FROM t WHERE key = 9 AND c = 1 IF EXISTS
+DELETE FROM t USING TTL 1 WHERE key = 9
+DELETE FROM t
+UPDATE t SET count = 1
+BEGIN BATCH SELECT * FROM t APPLY BATCH
+BEGIN BATCH INSERT INTO t (key, c, d) VALUES (9, 1, 1) IF NOT EXISTS; INSERT INTO t (key, c, d) VALUES (9, 0, 1) IF NOT EXISTS; APPLY BATCH;
+BEGIN BATCH UPDATE t USING TIMESTAMP 5 SET count = 3 WHERE key = 9 AND c = 5 AND d = 5; DELETE FROM t WHERE key = 9 AND c = 1 AND d = 1 IF EXISTS APPLY BATCH
+BEGIN BATCH DELETE FROM t WHERE key = 9 AND c > 1; UPDATE t SET s = 1 WHERE key = 9 IF s = null APPLY BATCH
+SELECT c, d, s FROM t WHERE key = 9
+ALTER TABLE t RENAME c TO cc AND key TO kk
+SELECT kk, cc FROM t WHERE kk = 1
+CREATE INDEX cases.named ON t (cc)
+CREATE INDEX "a b" ON t (count)
+CREATE INDEX ON t (s)
+CREATE INDEX ON t (du)
+CREATE INDEX ON t (count) WITH OPTIONS = {'a': 'b'}
+SELECT kk, d FROM t WHERE cc = 1 AND d = 1
+SELECT kk, d FROM t WHERE cc = 1 AND kk = 1
+SELECT kk, d FROM t WHERE cc IN (1, 2)
+SELECT kk, d FROM t WHERE cc > 1
+SELECT kk, cc FROM t WHERE s = 2
+SELECT DISTINCT kk FROM t WHERE s = 2
+SELECT kk FROM t WHERE s = 2 AND kk IN (1, 2)
+SELECT kk FROM t WHERE s = 2 AND token(kk) < 0
+ALTER TABLE t RENAME cc TO c
+SELECT table_name, column_name, kind, type FROM system_schema.dropped_columns WHERE keyspace_name = 'cases'
+SELECT table_name FROM system_schema.tables WHERE keyspace_name IN ('cases') AND table_name > 'a'
+SELECT key, cql_version, data_center, rack, partitioner, bootstrapped FROM system.local WHERE key = 'local'
+SELECT * FROM system.peers
+SELECT * FROM system.peers_v2
+SELECT * FROM system_schema.views WHERE keyspace_name = 'cases'
+SELECT * FROM system_schema.functions
+SELECT * FROM system_schema.aggregates
+SELECT * FROM system_schema.triggers
+SELECT * FROM system_virtual_schema.tables WHERE keyspace_name = 'x'
+SELECT * FROM system.built_views
+CREATE TABLE ck (k int, c int, v int, PRIMARY KEY (k, c)) WITH CLUSTERING ORDER BY (c)
+CREATE TABLE ck (k int, c int, v int, PRIMARY KEY (k, c)) WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'compaction_window_size': 1, 'compaction_window_unit': 'DAYS'} AND CLUSTERING ORDER BY (c DESC) AND compression = {'sstable_compression': 'LZ4Compressor'}
+CREATE TABLE ck3 (k int PRIMARY KEY) WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 3}
+CREATE TABLE ck8 (k int PRIMARY KEY, v tuple<>)
+CREATE TABLE ck9 (k int PRIMARY KEY, v frozen<frozen<list<int>>>, w frozen<map<text, list<int>>>) WITH caching = 'ALL'
+CREATE TABLE IF NOT EXISTS t (x int PRIMARY KEY)
+CREATE TYPE "Odd Name" ("A b" int, "select" text)
+CREATE TYPE empty ()
+CREATE TYPE list (a int)
+CREATE TYPE int (a int)
+CREATE TYPE date (a int)
+CREATE TABLE odd (k frozen<"Odd Name"> PRIMARY KEY, "a""b" "Odd Name")
+INSERT INTO odd (k, "a""b") VALUES ({"A b": 1}, {"select": 'x'})
+INSERT INTO odd (k, "a""b") VALUES ({"A b": 2}, {})
+SELECT JSON * FROM odd
+SELECT k."A b", "a""b"."select" FROM odd
+DESCRIBE TABLE odd
+DESC FUNCTIONS
+TRUNCATE TABLE odd
+ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 1}
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy'}
+ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy'}
+DROP FUNCTION IF EXISTS f
+DROP MATERIALIZED VIEW IF EXISTS f
+DROP AGGREGATE IF EXISTS f
+;
+SELECT * FROM odd;;
+DROP KEYSPACE cases
+SELECT * FROM t

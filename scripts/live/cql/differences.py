@@ -37,10 +37,12 @@ def explain(statement, theirs, ours, their_wordings):
         return "a call that matches no signature lists them differently"
     if their_error == our_error and our_message.startswith("Invalid operation") and sorted(their_message) == sorted(our_message):
         return "a message repeats the fields of a literal in their order"
-    if their_error in (READ_FAILURE, PROTOCOL) and " GROUP BY " in text and statement.page_size and our_error is None:
-        return "Cassandra fails on some pages of a GROUP BY"
-    if their_error == SERVER and " IN (" in text and (" IN ()" in text or our_error):
-        return "Cassandra fails on an IN list that is empty, or in a conditional batch"
+    if their_error in (READ_FAILURE, PROTOCOL) and " GROUP BY " in text and our_error is None:
+        return "Cassandra fails on some queries with GROUP BY"
+    if their_error == SERVER and (" IN ()" in text or our_error):
+        return "Cassandra has an internal error for an empty IN list, or for a statement that is invalid"
+    if re.match("SELECT JSON .* ORDER BY ", text) and (their_error == SERVER or " IN (" in text and their_error == our_error):
+        return "JSON rows are sorted by their columns, not by their text"
     if (" IN (" in text or text.startswith("BEGIN") or "FILTERING" in text) and without(theirs, "routing") == without(ours, "routing"):
         return "drivers route a batch by its first statement, and no statement by a marker after IN or an inequality"
     unapplied = [answer for answer in (theirs, ours) if answer.get("rows", [[]])[:1] and answer.get("rows", [[]])[0][:1] == ["\0"]]

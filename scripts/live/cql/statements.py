@@ -58,7 +58,8 @@ class Table:
             self.bound = [] if self.chance(0.3) else None
             text = self.rare() if self.chance(0.015) else self.random.choice(kinds)()
             stream.append(Statement(text, self.bound, self.random.choice([0, 0, 1, 2, 5, 5000]) if text.startswith("SELECT") else 0))
-        return stream + [Statement(f"SELECT * FROM {self.name}"), Statement(f"DROP TABLE {self.name}")]
+        last = ["SELECT * FROM {}", "ALTER TABLE {} DROP v0", "SELECT * FROM {}", "DROP TABLE {}"]
+        return stream + [Statement(text.format(self.name)) for text in last]
 
     def create(self):
         columns = [f"{c.name} {c.type}{' static' if c in self.statics else ''}" for c in self.keys() + self.others()]
@@ -71,21 +72,21 @@ class Table:
         return f"CREATE INDEX ON {self.name} ({f'{part}({column.name})' if column.type.is_collection else column.name})"
 
     def rare(self):
-        choice = self.random.randrange(6)
+        choice = self.random.randrange(5)
         if choice == 0 and not self.counts:
             self.regulars.append(Column(f"w{self.random.randrange(10 ** 6)}", any_type(self.random)))
             return f"ALTER TABLE {self.name} ADD {self.regulars[-1].name} {self.regulars[-1].type}"
-        if choice == 1 and len(self.regulars) > 2:
+        if choice == 3 and len(self.regulars) > 2:
             return f"ALTER TABLE {self.name} DROP {self.regulars.pop().name}"
-        if choice == 2 and self.chance(0.3):
+        if choice == 1 and self.chance(0.3):
             return f"TRUNCATE {self.name}"
-        if choice == 3:
+        if choice == 2:
             return f"DESCRIBE TABLE {self.name}"
         return f"SELECT * FROM system_schema.{self.random.choice(['columns', 'indexes'])} WHERE keyspace_name = 'stream' AND table_name = '{self.name}'"
 
     def term(self, kind, among=None, nulls=0.005):
         """A literal or a marker; now and then null, unset, or a constant of another type."""
-        if self.chance(0.004) and not (among and kind.parts):
+        if self.chance(0.004) and (not kind.parts or kind.is_collection and not among):
             return self.random.choice(["'x'", "7", "1.5", "true", "0x01", "[1]", "{1: 2}", "(1, 2, 3)"])
         picked = NULL if self.chance(nulls) else kind.pick(self.random, among)
         if self.bound is None or self.chance(0.2) or kind.hides_unsorted():
@@ -213,7 +214,7 @@ class Table:
         forms = [name, name, f"{name} AS other", f"toJson({name})", f"token({names(self.partition)})"]
         if column in self.others() and not self.counts:
             forms += [f"ttl({name}) / 100000"] * (not kind.has_cells) + [f"writetime({name})", f"maxwritetime({name})"] * (not self.conditional)
-        if not kind.parts and (kind.kind not in ("blob", "duration") or self.chance(0.1)):
+        if not kind.parts and kind.kind != "blob":
             forms += [f"CAST({name} AS text)", f"blobAs{kind.kind}({kind.kind}_as_blob({name}))"]
         if kind.kind in NUMBERS:
             operand = self.random.choice([c.name for c in self.keys() + self.others() if c.type.kind in NUMBERS] + ["2", "1.5", "(bigint) 3"])

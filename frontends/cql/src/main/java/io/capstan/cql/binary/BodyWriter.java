@@ -110,7 +110,10 @@ public final class BodyWriter {
 
     private void makeRoom(int bytes) {
         if (length + bytes <= array.length) return;
-        if (bytes > MAX_BYTES - length) throw invalid("The result is larger than {} MiB; ask for pages, or for fewer rows", MAX_BYTES >> 20);
+        if (bytes > MAX_BYTES - length)
+            throw invalid(
+                    "The result is larger than {} MiB; ask for pages, or for fewer rows",
+                    MAX_BYTES >> 20);
         array = Arrays.copyOf(array, Math.clamp(2L * array.length, length + bytes, MAX_BYTES));
     }
 }

@@ -54,6 +54,7 @@ public final class Definitions {
             case AlterType it -> new QualifiedName(it.name().keyspace(), "");
             case DropType it -> new QualifiedName(it.name().keyspace(), "");
             case CreateIndex it -> it.table();
+            case DropAbsent it -> it.name();
             case DropIndex it -> new QualifiedName(it.name().keyspace(), "");
         };
     }
@@ -113,6 +114,7 @@ public final class Definitions {
                     keyspace == null
                             ? missing(false, "Keyspace", name)
                             : Indexes.create(it, keyspace, newId);
+            case DropAbsent _ -> null;
             case DropIndex it -> Indexes.drop(it, keyspace);
         };
     }

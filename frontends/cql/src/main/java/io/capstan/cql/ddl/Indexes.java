@@ -1,5 +1,6 @@
 package io.capstan.cql.ddl;
 
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
@@ -18,6 +19,9 @@ import io.capstan.cql.schema.Index.Part;
 
 /// `CREATE INDEX` and `DROP INDEX`.
 final class Indexes {
+    private static final List<String> DEFAULT_OPTIONS =
+            List.of("case_sensitive=true", "normalize=false", "ascii=false");
+
     private Indexes() {}
 
     static @Nullable SchemaChange create(
@@ -46,7 +50,8 @@ final class Indexes {
                         part(column, target.part()),
                         attachedAs,
                         false);
-        check(Definitions.isValidName(index.name()), "Illegal index name {}", index.name());
+        if (!Definitions.isValidName(index.name()))
+            throw CqlException.configuration("Illegal index name {}", index.name());
         for (Index other : table.indexes()) {
             if (other.column() != column.id()
                     || other.part() != index.part()
@@ -66,13 +71,20 @@ final class Indexes {
 
     private static boolean isAttached(Definition.CreateIndex statement) {
         String using = statement.using();
-        check(
-                using != null || !statement.custom(),
-                "CUSTOM index requires specifiying the index class");
+        if (using == null && statement.custom())
+            throw CqlException.configuration("CUSTOM index requires specifiying the index class");
         check(
                 using != null || statement.properties().isEmpty(),
                 "Cannot specify options for a non-CUSTOM index");
-        if (!statement.properties().isEmpty()) throw CqlException.unsupported("options of indexes");
+        statement
+                .properties()
+                .forEach((name, options) ->
+                        Options.entries(name, options)
+                                .forEach((option, value) -> {
+                                    if (!DEFAULT_OPTIONS.contains(option + "=" + value))
+                                        throw CqlException.unsupported(
+                                                "the index option " + option + " = " + value);
+                                }));
         if (using == null || using.equals("legacy_local_table")) return false;
         if (!using.matches(
                 "(?i)sai|(org\\.apache\\.cassandra\\.index\\.sai\\.)?StorageAttachedIndex"))

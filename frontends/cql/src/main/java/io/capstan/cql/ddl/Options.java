@@ -177,7 +177,10 @@ final class Options {
                     entries,
                     "org.apache.cassandra.io.compress.",
                     "(LZ4|Snappy|Deflate|Zstd|Noop)Compressor");
-            entries.putIfAbsent("chunk_length_in_kb", "16");
+            String chunk = entries.computeIfAbsent("chunk_length_in_kb", _ -> "16");
+            require(
+                    chunk.matches("\\d{1,9}") && Integer.bitCount(Integer.parseInt(chunk)) == 1,
+                    "chunk_length_in_kb must be a power of 2");
         } else if (!entries.isEmpty()) {
             throw CqlException.unsupported("extensions of tables");
         }
@@ -189,7 +192,9 @@ final class Options {
         String given = entries.get("class");
         if (given == null)
             throw CqlException.configuration(
-                    "Missing sub-option 'class' for the '{}' option", option);
+                    "Missing sub-option 'class' for the '{}' option{}",
+                    option,
+                    option == TableOption.COMPRESSION ? "." : "");
         String simple = given.replace(prefix, "");
         require(
                 simple.matches(known),

@@ -1,6 +1,5 @@
 package io.capstan.cql.parser;
 
-import static io.capstan.cql.error.CqlException.check;
 import java.util.ArrayList;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.syntax.Definition;
@@ -34,6 +33,14 @@ final class DefinitionParser {
 
     Definition definition() {
         Token verb = in.next();
+        if (verb.is("drop")
+                && (in.take("function", "if", "exists")
+                        || in.take("aggregate", "if", "exists")
+                        || in.take("materialized", "view", "if", "exists"))) {
+            var absent = new Definition.DropAbsent(in.qualifiedName());
+            if (in.at("(")) in.enclosed("(", ")", expressions::type);
+            return absent;
+        }
         in.take("or", "replace");
         if (in.at("materialized")) throw CqlException.unsupported("materialized views");
         if (in.at("function") || in.at("aggregate"))
@@ -59,12 +66,11 @@ final class DefinitionParser {
         boolean custom = in.take("custom");
         if (!in.take("index")) throw in.unexpected();
         boolean lenient = ifNotExists();
-        String keyspace = in.peek(1).is(".") && !in.at("on") ? in.name() : null;
-        in.take(".");
+
         String name = in.at("on") ? null : in.name();
         in.expect("on");
         QualifiedName table = in.qualifiedName();
-        check(keyspace == null || keyspace.equals(table.keyspace()), "Keyspace name '{}' doesn't match index name '{}'", table.keyspace(), keyspace + "." + name);
+
         List<Definition.IndexTarget> targets = in.enclosed("(", ")", this::indexTarget);
         String using = in.take("using") ? in.expect(Sort.STRING) : null;
         return new Definition.CreateIndex(

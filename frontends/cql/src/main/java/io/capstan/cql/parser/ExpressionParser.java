@@ -287,6 +287,10 @@ final class ExpressionParser {
                 throw in.unexpected();
             return compared(left);
         }
+        if (left instanceof Expression.TupleLiteral
+                && in.at("in", "(")
+                && "()?:".chars().noneMatch(each -> in.peek(2).is(Character.toString(each))))
+            throw in.unexpected();
         if (in.take("like")) return new Relation(left, Operator.LIKE, term());
         if (in.take("is", "not", "null"))
             return new Relation(left, Operator.IS_NOT, new Expression.Literal(Kind.NULL, "NULL"));

@@ -1,6 +1,5 @@
 package io.capstan.cql.parser;
 
-import java.util.UUID;
 import io.capstan.cql.type.Identifiers;
 
 /// A word, constant or symbol, and where it begins. A word's text is in lower case.

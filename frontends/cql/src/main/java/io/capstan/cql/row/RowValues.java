@@ -40,6 +40,11 @@ public final class RowValues implements Scope.Source {
         return new RowQuery.Position(partitionKey, row == null ? null : row.clustering());
     }
 
+    /// Whether an `INSERT` keeps the row alive.
+    public boolean hasMarker() {
+        return row != null && row.cell(Cell.ROW) != null;
+    }
+
     /// The live cells of a column that is not part of the key.
     public List<Cell> cells(Column column) {
         return holder(column).elements(column.id());

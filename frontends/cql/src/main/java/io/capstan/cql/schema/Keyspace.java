@@ -95,7 +95,11 @@ public record Keyspace(
                         "vectors may only have positive dimensions; given {}",
                         dimension);
                 var vector = new CqlType.VectorType(resolve(element, true), dimension);
-                check(vector.leastScalars() <= MAX_VECTOR_SCALARS, "A value of type {} would have more than {} parts", vector, MAX_VECTOR_SCALARS);
+                check(
+                        vector.leastScalars() <= MAX_VECTOR_SCALARS,
+                        "A value of type {} would have more than {} parts",
+                        vector,
+                        MAX_VECTOR_SCALARS);
                 yield vector;
             }
             case TypeName.User user -> {

@@ -77,7 +77,9 @@ final class CqlSession implements GatewaySession {
         return user;
     }
 
-    boolean isEnding() { return phase == Phase.ENDING; }
+    boolean isEnding() {
+        return phase == Phase.ENDING;
+    }
 
     RowStore store() {
         if (store == null) store = shared.store.as(user);

@@ -249,7 +249,10 @@ final class Request implements Execution {
         finish(Answers.result(stream, response, skipsHeading), Ending.DONE);
     }
 
-    @Override public boolean isAbandoned() { return session.isEnding(); }
+    @Override
+    public boolean isAbandoned() {
+        return session.isEnding();
+    }
 
     void send(int opcode, Consumer<BodyWriter> body) {
         finish(Answers.frame(stream, opcode, body), Ending.DONE);

@@ -128,7 +128,8 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
                     case SET -> assignment.value();
                     case ADD -> target + " + " + assignment.value();
                     case SUBTRACT -> target + " - " + assignment.value();
-                    case PREPEND -> assignment.value() + " + " + target;
+                    // Cassandra's message has a minus here.
+                    case PREPEND -> assignment.value() + " - " + target;
                 };
     }
 
@@ -238,6 +239,12 @@ record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action)
     private static ColumnChange subtract(Column column, Expression value, TermCompiler compiler) {
         CqlType element = column.type().partAt(0);
         var keys = new CqlType.SetType(element, false);
+        check(
+                !(column.type() instanceof CqlType.MapType
+                        && (value instanceof Expression.MapLiteral
+                                || value instanceof Expression.ListLiteral)),
+                "Value for a map substraction has to be a set, but was: '{}'",
+                value);
         if (!(column.type() instanceof CqlType.ListType)) {
             return with(
                     column,

@@ -1,5 +1,6 @@
 package io.capstan.cql.statement;
 
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
@@ -133,10 +134,10 @@ final class ConditionalRun implements RowStore.Decision {
         }
         var noRow = new RowValues(table, key, statics, null, 0);
         shown =
-                rows.isEmpty()
-                                && table.columns().stream().anyMatch(column -> column.isStatic() && isShown(column) && !noRow.cells(column).isEmpty())
-                        ? List.of(noRow)
-                        : List.copyOf(rows.values());
+                rows.values().stream()
+                        .filter(row -> row.hasMarker() || showsAny(row, Column::isRegular))
+                        .toList();
+        if (shown.isEmpty() && showsAny(noRow, Column::isStatic)) shown = List.of(noRow);
         try {
             applied = true;
             for (Write write : writes)
@@ -201,6 +202,12 @@ final class ConditionalRun implements RowStore.Decision {
                                                 ? plan.changes.stream()
                                                         .anyMatch(each -> each.column().isStatic())
                                                 : plan.where.namesRows()));
+    }
+
+    private boolean showsAny(RowValues row, Predicate<Column> kind) {
+        return table.columns().stream()
+                .anyMatch(column ->
+                        kind.test(column) && !row.cells(column).isEmpty() && isShown(column));
     }
 
     private List<Column> shownColumns() {

@@ -65,6 +65,7 @@ public final class ModificationPlan implements Plan {
         stored = Storage.of(table);
         guard = statement.guard();
         var compiler = new TermCompiler(schema.require(table.keyspace()), table, markers);
+        compiler.forbidAggregates();
         Statement.Using using = statement.using();
         timestamp =
                 using.timestamp() == null
@@ -76,9 +77,18 @@ public final class ModificationPlan implements Plan {
                         .map(relation -> ColumnCondition.compile(relation, compiler))
                         .sorted(Comparator.comparing(each -> each.column().isStatic()))
                         .toList();
-        checkOptions();
+        check(
+                !guard.isPresent() || !table.hasCounters(),
+                "Conditional updates are not supported on counter tables");
+        check(
+                !guard.isPresent() || timestamp == null,
+                "Cannot provide custom timestamp for conditional updates");
         var key = new LinkedHashMap<Column, Term>();
         String verb = compileAction(statement.action(), compiler, key);
+        check(
+                !table.hasCounters() || timestamp == null,
+                "Cannot provide custom timestamp for counter updates");
+        check(!table.hasCounters() || ttl == null, "Cannot provide custom TTL for counter updates");
         inserts = verb.equals("INSERT");
         deletes = verb.equals("DELETE");
         deletesRows = deletes && changes.isEmpty();
@@ -95,10 +105,7 @@ public final class ModificationPlan implements Plan {
                         && touched.stream().allMatch(Column::isStatic)
                         && !(inserts && where.restrictsClustering());
         where.checkModification(verb, onlyStatics);
-        check(
-                compiler.aggregations().isEmpty(),
-                "Aggregation function are not supported in {} statements",
-                verb);
+
         if (deletes && !where.namesRows()) checkRangeDeletion();
 
         grants.add(Plan.grant(Privilege.WRITE, table.keyspace(), table.name()));
@@ -217,17 +224,6 @@ public final class ModificationPlan implements Plan {
                 !where.hasInOnClustering(),
                 "IN on the clustering key columns is not supported with conditional {}",
                 what);
-    }
-
-    private void checkOptions() {
-        if (guard.isPresent()) {
-            check(!table.hasCounters(), "Conditional updates are not supported on counter tables");
-            check(timestamp == null, "Cannot provide custom timestamp for conditional updates");
-        }
-        check(
-                !table.hasCounters() || timestamp == null,
-                "Cannot provide custom timestamp for counter updates");
-        check(!table.hasCounters() || ttl == null, "Cannot provide custom TTL for counter updates");
     }
 
     int ttlSeconds(Scope scope) {

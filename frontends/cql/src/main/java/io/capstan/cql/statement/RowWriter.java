@@ -1,5 +1,8 @@
 package io.capstan.cql.statement;
 
+import java.util.ArrayList;
+import io.capstan.core.cell.Cells;
+import java.util.stream.Stream;
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
 import io.capstan.cql.schema.Column;
@@ -17,8 +20,20 @@ record RowWriter(
         Scope scope,
         long timestamp,
         int ttlSeconds,
-        @Nullable RowValues present) {
+        @Nullable RowValues present,
+        List<Cell> added) {
+    RowWriter(
+            PartitionUpdate update,
+            Bytes clustering,
+            Scope scope,
+            long timestamp,
+            int ttlSeconds,
+            @Nullable RowValues present) {
+        this(update, clustering, scope, timestamp, ttlSeconds, present, new ArrayList<>());
+    }
+
     void add(Cell cell) {
+        added.add(cell);
         boolean expires = ttlSeconds > 0 && cell.kind() == Cell.Kind.VALUE;
         update.add(
                 clustering,
@@ -55,7 +70,15 @@ record RowWriter(
                 .forEach(this::add);
     }
 
+    /// With what the statement has changed so far.
     List<Cell> presentCells(Column column) {
-        return present == null ? List.of() : present.cells(column);
+        Stream<Cell> before = present == null ? Stream.of() : present.cells(column).stream();
+        return Cells.of(
+                        Stream.concat(
+                                        before,
+                                        added.stream().filter(cell -> cell.column() == column.id()))
+                                .toList())
+                .live(0)
+                .all();
     }
 }

@@ -46,6 +46,7 @@ public final class SelectPlan implements Plan {
                         : List.of(Plan.grant(Privilege.READ, table.keyspace(), table.name()));
         var compiler = new TermCompiler(schema.require(table.keyspace()), table, markers);
         selection = new Selection(select, compiler);
+        compiler.forbidAggregates();
         where = new Where(select.where(), compiler);
         List<Column> read = selection.columnsRead();
         boolean onlyStatics =
@@ -154,7 +155,7 @@ public final class SelectPlan implements Plan {
                 "ORDER BY is only supported when the partition key is restricted by an EQ or an IN.");
         var directions = new TreeSet<Boolean>();
         int next = 0;
-        for (Statement.Ordering ordering : orderings) {
+        for (Statement.Ordering ordering : orderings.stream().distinct().toList()) {
             Column column = table.require(ordering.column());
             check(
                     column.isClustering(),

@@ -31,8 +31,6 @@ final class SelectRun implements RowVisitor {
     /// A page ends early at this size.
     private static final int FULL_PAGE_BYTES = 4 << 20;
 
-    
-
     private static final int ROWS_PER_FETCH = 1000;
 
     /// The rows that become one row of the result. Columns show the values of the first.
@@ -58,6 +56,11 @@ final class SelectRun implements RowVisitor {
     private int rowsOfPartition;
     private RowQuery.@Nullable Position last;
     private @Nullable Group group;
+
+    /// The static values of the current partition, while it has shown no row. Its stored rows may
+    /// all be empty by dropped columns.
+    private @Nullable RowValues withoutRows;
+
     private @Nullable PagingState nextPage;
     private boolean stopped;
     private @Nullable RuntimeException failure;
@@ -105,7 +108,9 @@ final class SelectRun implements RowVisitor {
                         || (plan.where.namesPartitions() && queries.size() <= 1),
                 "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");
         check(
-                unsorted == null || pageSize == Integer.MAX_VALUE || queries.isEmpty(),
+                unsorted == null
+                        || pageSize == Integer.MAX_VALUE
+                        || (!isGrouped() && plan.where.partitionKeys(scope).isEmpty()),
                 "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
         read(queries, 0);
     }
@@ -134,6 +139,7 @@ final class SelectRun implements RowVisitor {
 
     private void read(List<RowQuery> queries, int index) {
         if (failure != null) throw failure;
+        showWithoutRows();
         if (stopped || index == queries.size()) {
             finish(queries);
             return;
@@ -163,21 +169,38 @@ final class SelectRun implements RowVisitor {
     @Override
     public Next visit(Bytes partitionKey, LiveRow storedStatics, @Nullable LiveRow storedRow) {
         try {
-            if (execution.isAbandoned()) throw new CqlException(ErrorKind.OVERLOADED, "the connection is ending; read from another node");
+            if (execution.isAbandoned())
+                throw new CqlException(
+                        ErrorKind.OVERLOADED, "the connection is ending; read from another node");
             LiveRow statics = RowValues.current(plan.table, storedStatics);
             LiveRow row = storedRow == null ? null : RowValues.current(plan.table, storedRow);
-            if (row == null ? statics.isEmpty() || plan.where.restrictsRows() : row.isEmpty())
-                return Next.ROW;
-            var values = new RowValues(plan.table, partitionKey, statics, row, nowSeconds);
-            for (Predicate<Scope.Source> filter : filters)
-                if (!filter.test(values)) return Next.ROW;
-            Next next = isGrouped() ? addToGroup(values) : add(values);
-            stopped = next == Next.STOP;
-            return next;
+            if (withoutRows != null && !withoutRows.position().partitionKey().equals(partitionKey))
+                showWithoutRows();
+            if (stopped) return Next.STOP;
+            if (row != null && !row.isEmpty()) {
+                withoutRows = null;
+                return show(new RowValues(plan.table, partitionKey, statics, row, nowSeconds));
+            }
+            var values = new RowValues(plan.table, partitionKey, statics, null, nowSeconds);
+            if (!statics.isEmpty() && !plan.where.restrictsRows() && !isInLastPartition(values))
+                withoutRows = values;
+            return Next.ROW;
         } catch (RuntimeException e) {
             failure = e;
             return Next.STOP;
         }
+    }
+
+    private void showWithoutRows() {
+        if (withoutRows != null) show(withoutRows);
+        withoutRows = null;
+    }
+
+    private Next show(RowValues values) {
+        for (Predicate<Scope.Source> filter : filters) if (!filter.test(values)) return Next.ROW;
+        Next next = isGrouped() ? addToGroup(values) : add(values);
+        stopped = next == Next.STOP;
+        return next;
     }
 
     private Next add(RowValues values) {
@@ -221,7 +244,8 @@ final class SelectRun implements RowVisitor {
         int before = out.length();
         plan.selection.write(scope, out);
         bytes += out.length() - before;
-        if (bytes > BodyWriter.MAX_BYTES) throw invalid("The rows to sort are larger than {} bytes", BodyWriter.MAX_BYTES);
+        if (bytes > BodyWriter.MAX_BYTES)
+            throw invalid("The rows to sort are larger than {} bytes", BodyWriter.MAX_BYTES);
         rows++;
         rowsOfPartition++;
         if (unsorted != null) {

@@ -13,7 +13,6 @@ import io.capstan.cql.type.Scalar;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Slot;
 import io.capstan.cql.syntax.Statement;
-import java.util.StringJoiner;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
@@ -92,7 +91,13 @@ final class Selection {
         for (int i = 0; i < terms.size(); i++) {
             String name = slots.get(i).name();
             String key = name.equals(name.toLowerCase(Locale.ROOT)) ? name : '"' + name + '"';
-            text.raw(Bytes.utf8((i == 0 ? "{" : ", ") + JsonValues.quote(key) + ": " + JsonValues.print(terms.get(i).type(), terms.get(i).evaluate(scope))));
+            text.raw(
+                    Bytes.utf8(
+                            (i == 0 ? "{" : ", ")
+                                    + JsonValues.quote(key)
+                                    + ": "
+                                    + JsonValues.print(
+                                            terms.get(i).type(), terms.get(i).evaluate(scope))));
         }
         out.value(text.int8('}').toBytes());
     }

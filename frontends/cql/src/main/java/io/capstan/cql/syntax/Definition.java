@@ -72,5 +72,8 @@ public sealed interface Definition extends Statement {
             Map<String, Property> properties)
             implements Definition {}
 
+    /// `DROP ... IF EXISTS` of a kind of object that Capstan lacks.
+    record DropAbsent(QualifiedName name) implements Definition {}
+
     record DropIndex(QualifiedName name, boolean lenient) implements Definition {}
 }

@@ -1,6 +1,5 @@
 package io.capstan.cql.syntax;
 
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

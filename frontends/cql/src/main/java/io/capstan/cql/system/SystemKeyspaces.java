@@ -39,6 +39,7 @@ public final class SystemKeyspaces {
                             + PEER
                             + "native_address inet, native_port int, preferred_ip inet, preferred_port int, PRIMARY KEY (peer, peer_port))",
                     "system.\"IndexInfo\" (table_name text, index_name text, value blob, PRIMARY KEY (table_name, index_name))",
+                    "system.built_views (keyspace_name text, view_name text, status_replicated boolean, PRIMARY KEY (keyspace_name, view_name))",
                     "system.size_estimates ("
                             + ESTIMATE
                             + "PRIMARY KEY (keyspace_name, table_name, range_start, range_end))",

@@ -186,7 +186,10 @@ final class Calls {
     }
 
     private Term resolve(List<Overload> overloads, @Nullable CqlType wanted) {
-        check(!overloads.isEmpty(), "Unknown function '{}'", call.name());
+        check(
+                !overloads.isEmpty(),
+                wanted == null ? "Unknown function '{}'" : "Unknown function {} called",
+                call.name());
         var typed = new ArrayList<@Nullable Term>();
         for (Expression argument : arguments)
             typed.add(

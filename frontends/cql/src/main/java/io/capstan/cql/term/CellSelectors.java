@@ -27,7 +27,11 @@ final class CellSelectors {
         Expression whole =
                 argument instanceof Expression.Field field
                         ? field.of()
-                        : argument instanceof Expression.Element element ? element.of() : argument;
+                        : argument instanceof Expression.Element element
+                                ? element.of()
+                                : argument instanceof Expression.Range range
+                                        ? range.of()
+                                        : argument;
         if (!(whole instanceof Expression.ColumnName(String name)))
             throw CqlException.unsupported(call.name() + " of " + argument);
         Column column = compiler.table().require(name);
@@ -46,8 +50,24 @@ final class CellSelectors {
         return new Term.Computed(
                 type,
                 scope -> {
-                    if (selected.evaluate(scope) == null) return null;
+                    Bytes value = selected.evaluate(scope);
+                    if (value == null) return null;
                     List<Scope.CellTimes> cells = scope.times(column);
+                    if (argument instanceof Expression.Range && column.type().isMultiCell()) {
+                        cells =
+                                cells.stream()
+                                        .filter(cell ->
+                                                Elements.lookUp(
+                                                                column.type(),
+                                                                value,
+                                                                new OrderedBytes(cell.path())
+                                                                        .read(
+                                                                                column.type()
+                                                                                        .partAt(0),
+                                                                                false))
+                                                        != null)
+                                        .toList();
+                    }
                     if (many) return Elements.join(type, perElement(column.type(), cells, scalar));
                     Bytes wanted = path == null ? null : path.apply(scope);
                     var newest =

@@ -38,7 +38,7 @@ public final class JsonValues {
         for (int i = 0; i < elements.size(); i += type instanceof CqlType.MapType ? 2 : 1) {
             String element = print(type.partAt(i), elements.get(i));
             if (type instanceof CqlType.UserType user)
-                text.add(quote(Identifiers.quote(user.names().get(i))) + ": " + element);
+                text.add(quote(Identifiers.quoteUnlessPlain(user.names().get(i))) + ": " + element);
             else if (object)
                 text.add(
                         (element.startsWith("\"") ? element : quote(element))
@@ -51,7 +51,8 @@ public final class JsonValues {
 
     private static String printScalar(Scalar type, Bytes value) {
         String text = ScalarText.print(type, value);
-        if (value.isEmpty() || (!type.isNumber() && type != Scalar.BOOLEAN))
+        if (value.isEmpty() && !type.isText() && type != Scalar.BLOB) return "null";
+        if (!type.isNumber() && type != Scalar.BOOLEAN)
             return quote(type == Scalar.TIMESTAMP ? text.replace('T', ' ') : text);
         return text.equals("NaN") || text.endsWith("Infinity") ? "null" : text;
     }

@@ -1,5 +1,6 @@
 package io.capstan.cql.term;
 
+import io.capstan.core.Bytes;
 import java.math.BigInteger;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.syntax.Expression;
@@ -24,6 +25,8 @@ public final class Literals {
                     receiver.name(),
                     receiver.type());
         }
+        if (type == Scalar.TIMESTAMP && literal.text().equalsIgnoreCase("now"))
+            return new Term.Computed(type, scope -> Bytes.ofLong(scope.environment().nowMillis()));
         return new Term.Constant(
                 type,
                 ScalarText.parse(
@@ -35,8 +38,7 @@ public final class Literals {
         boolean temporal = type == Scalar.DATE || type == Scalar.TIME || type == Scalar.TIMESTAMP;
         return switch (kind) {
             case NULL -> true;
-            case STRING ->
-                    type.isText() || temporal || type == Scalar.INET || type == Scalar.DURATION;
+            case STRING -> type.isText() || temporal || type == Scalar.INET;
             case INTEGER -> type.isNumber() || temporal || type == Scalar.DURATION;
             case FLOAT -> type.isNumber() && !type.isInteger();
             case BOOLEAN -> type == Scalar.BOOLEAN;

@@ -44,10 +44,10 @@ record Overload(List<CqlType> parameters, CqlType result, Body body) {
                         values.add(value);
                     }
                     try {
-                return body.apply(values, scope);
-            } catch (ArithmeticException | DateTimeException e) {
-                throw invalid("Function {} failed: {}", name, e.getMessage());
-            }
+                        return body.apply(values, scope);
+                    } catch (ArithmeticException | DateTimeException e) {
+                        throw invalid("Function {} failed: {}", name, e.getMessage());
+                    }
                 });
     }
 }

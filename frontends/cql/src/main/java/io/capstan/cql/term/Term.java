@@ -47,9 +47,11 @@ public sealed interface Term {
         /// A larger value is refused, because nested functions could double it at each level.
         private static final int MAX_BYTES = 16 << 20;
 
-        @Override public @Nullable Bytes evaluate(Scope scope) {
+        @Override
+        public @Nullable Bytes evaluate(Scope scope) {
             Bytes value = formula.apply(scope);
-            if (value != null && value.length() > MAX_BYTES) throw invalid("A computed value is larger than {} bytes", MAX_BYTES);
+            if (value != null && value.length() > MAX_BYTES)
+                throw invalid("A computed value is larger than {} bytes", MAX_BYTES);
             return value;
         }
     }

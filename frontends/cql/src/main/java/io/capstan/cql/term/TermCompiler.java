@@ -24,10 +24,12 @@ public final class TermCompiler {
     /// An aggregate function in a selector, and its argument.
     public record Aggregation(Supplier<Aggregate> start, Term argument) {}
 
-    /// A term may be compiled again once its type is known, so nesting multiplies the work. More is refused.
+    /// A term may be compiled again once its type is known, so nesting multiplies the work. More is
+    /// refused.
     private static final int MAX_STEPS = 200_000;
 
     private int steps;
+    private boolean allowsAggregates = true;
     private final Keyspace keyspace;
     private final Table table;
     private final Markers markers;
@@ -38,6 +40,11 @@ public final class TermCompiler {
         this.keyspace = keyspace;
         this.table = table;
         this.markers = markers;
+    }
+
+    /// For all that follows the selectors.
+    public void forbidAggregates() {
+        allowsAggregates = false;
     }
 
     public Table table() {
@@ -177,6 +184,7 @@ public final class TermCompiler {
     }
 
     Term aggregate(CqlType type, Supplier<Aggregate> start, Term argument) {
+        check(allowsAggregates, "Aggregation function are not supported in the where clause");
         int index = aggregations.size();
         aggregations.add(new Aggregation(start, argument));
         return new Term.Computed(type, scope -> scope.aggregate(index).result());

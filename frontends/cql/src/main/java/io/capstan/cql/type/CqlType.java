@@ -122,7 +122,8 @@ public sealed interface CqlType
     /// How many scalars a value without nulls has at least.
     default long leastScalars() {
         if (this instanceof Scalar || isCollection()) return 1;
-        return parts().stream().mapToLong(CqlType::leastScalars).sum() * (this instanceof VectorType vector ? vector.dimension : 1);
+        return parts().stream().mapToLong(CqlType::leastScalars).sum()
+                * (this instanceof VectorType vector ? vector.dimension : 1);
     }
 
     /// How errors name a type that [#hasDuration].

@@ -18,9 +18,11 @@ public final class Identifiers {
     }
 
     public static String quote(String name) {
-        return PLAIN.matcher(name).matches() && !isReserved(name)
-                ? name
-                : '"' + name.replace("\"", "\"\"") + '"';
+        return isReserved(name) ? '"' + name + '"' : quoteUnlessPlain(name);
+    }
+
+    public static String quoteUnlessPlain(String name) {
+        return PLAIN.matcher(name).matches() ? name : '"' + name.replace("\"", "\"\"") + '"';
     }
 
     public static String quoteText(String text) {

@@ -32,7 +32,8 @@ public final class Numbers {
         if (type == Scalar.DOUBLE)
             return Bytes.ofLong(Double.doubleToLongBits(value.doubleValue()));
         if (type == Scalar.DECIMAL) return ofDecimal(exact(value));
-        if (type == Scalar.VARINT) return Validation.validate(type, Bytes.wrap(whole(value).toByteArray()));
+        if (type == Scalar.VARINT)
+            return Validation.validate(type, Bytes.wrap(whole(value).toByteArray()));
         return ofWidth(type.width() == 8 ? value.longValue() : value.intValue(), type.width());
     }
 

@@ -1,6 +1,5 @@
 package io.capstan.cql.type;
 
-import java.util.UUID;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -54,6 +54,10 @@ record Restriction(
     List<List<Bytes>> choices(Scope scope) {
         var choices = new ArrayList<List<Bytes>>(operands.size());
         for (Term operand : operands) {
+            if (operator == Operator.IN
+                    && !isList
+                    && !first().isKey()
+                    && operand.evaluate(scope) == null) continue;
             Bytes value = required(operand, scope);
             if (!isList) choices.add(components(operand.type(), value));
             else
@@ -99,6 +103,7 @@ record Restriction(
                     first());
         Bytes value = term.evaluate(scope);
         if (value != null) return value;
+        check(entryKey == null, "Unsupported null map value for column {}", first());
         check(form != Form.TOKEN, "Invalid null token value");
         throw invalid(
                 isList

@@ -50,6 +50,7 @@ public final class Where {
     private final boolean namesPartitions;
     private final boolean hasInOnPartition;
     private final boolean namesRows;
+
     /// Whether each clustering column has one value of its own, which is the usual case.
     private final boolean namesOneRow;
 
@@ -99,7 +100,12 @@ public final class Where {
             if (restriction.isEquality()) next += restriction.columns().size();
         }
         namesRows = next == table.clustering().size();
-        namesOneRow = namesRows && !sliced.isEmpty() && sliced.stream().allMatch(each -> each.form() == Form.COLUMN && each.isSingleValue());
+        namesOneRow =
+                namesRows
+                        && !sliced.isEmpty()
+                        && sliced.stream()
+                                .allMatch(
+                                        each -> each.form() == Form.COLUMN && each.isSingleValue());
     }
 
     private static List<Restriction> on(List<Restriction> all, Predicate<Column> test) {
@@ -298,7 +304,8 @@ public final class Where {
 
     /// In the order of their values, without repetitions.
     public List<Bytes> partitionKeys(Scope scope) {
-        if (onToken.isEmpty() && !hasInOnPartition) return List.of(partitionKey(values(onPartition, scope)));
+        if (onToken.isEmpty() && !hasInOnPartition)
+            return List.of(partitionKey(values(onPartition, scope)));
         var keys = new TreeMap<Bytes, Bytes>();
         for (List<Bytes> values : combinations(onPartition, scope))
             keys.put(Keys.clustering(table.partitionKey(), values), partitionKey(values));

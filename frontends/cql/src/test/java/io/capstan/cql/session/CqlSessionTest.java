@@ -125,9 +125,11 @@ class CqlSessionTest {
     void aDroppedColumnStaysGoneWhenItsNameIsUsedAgain() {
         first.run(
                 "UPDATE k.t SET v = 1 WHERE p = 1 AND c = 1",
+                "UPDATE k.t SET v = 1, s = 'a' WHERE p = 2 AND c = 1",
                 "ALTER TABLE k.t DROP v",
                 "ALTER TABLE k.t ADD v int");
-        assertThat(second.select("* FROM k.t")).isEmpty();
+        assertThat(second.select("p, c, s, v FROM k.t"))
+                .containsExactly("{p: 2, c: null, s: a, v: null}");
     }
 
     @Test
