@@ -51,7 +51,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private final Optional<RequestPort> port;
     private final SimulatedRuntime runtime;
     private final CapstanClient client;
-    private final Engine engine = new Engine(this);
+    private final Engine engine;
     private final ClusterStore store;
 
     private Consumer<Bytes> answers = _ -> {};
@@ -77,6 +77,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                         ? Optional.empty()
                         : Optional.of(new CheckedPort(node.requestPort(), random, onFailure));
         runtime = new SimulatedRuntime(world.scheduler(), node.clock(), random, onFailure);
+        engine = new Engine(this);
         client = CapstanClient.builder().buildFor(this, runtime, () -> TraceContext.NONE);
         VersionCopies copies =
                 copiesVersions ? VersionCopies.of(client) : VersionCopies.none(client);
