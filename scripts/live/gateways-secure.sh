@@ -3,6 +3,7 @@
 # rate limits, metrics, bad input, backups restored in place and in a new cluster, and a stop that ends watches.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 command -v etcdctl >/dev/null || { from_debian etcd-client && PATH=$installed/usr/bin:$PATH; }
+command -v pg_dumpall >/dev/null || skip "psql and pg_dumpall are not installed"
 from_conda python=3.12 boto3 cassandra-driver
 export CAPSTAN_NEW_PASSWORD=secret-$RANDOM-$RANDOM ETCDCTL_API=3 AWS_EC2_METADATA_DISABLED=true
 use_certificates
@@ -21,7 +22,7 @@ clients() { # STEP
 }
 
 begin
-for step in access limits bad_input restore_in_place; do clients "$step"; done
+for step in access secrets older_tables limits bad_input restore_in_place; do clients "$step"; done
 clients stop
 ! grep -m 3 'internal error' "$work/n1.log" || fail "the node has logged a defect"
 ! grep -rqF "$CAPSTAN_NEW_PASSWORD" "$work/n1.log" "$work/n1/audit.log" || fail "a log has the password"

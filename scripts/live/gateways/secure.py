@@ -161,6 +161,51 @@ def access():
         assert f'capstan_gateway_request_duration_seconds_count{{gateway="{port}"' in metrics, port
 
 
+def secrets():
+    """Who may read all tables and manage roles in SQL still sees no secret, and plants no key."""
+    def sql(statement, user="bob", program="psql"):
+        login = f"sslcert={certs}/client.root.crt&sslkey={certs}/client.root.key" if user == "root" else f"password={password}"
+        url = f"postgresql://{user}@{ready['sql']}/capstan?sslmode=verify-full&sslrootcert={authority}&{login}"
+        return shown(program, "-d", url, *(["-Xc", statement] if program == "psql" else [statement]))
+
+    def shown(*command):
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
+        return done.stdout + done.stderr
+
+    capstan("grant", "read", "--table", "*", "--to", "bob")
+    assert "ALTER ROLE" in sql("ALTER ROLE bob CREATEROLE", "root")
+    keys = capstan("user", "key", "list")
+    for statement in ('ALTER ROLE ann SET "access key PLANTED" = secret', 'ALTER ROLE ann "access key PLANTED"', "COMMENT ON ROLE ann IS 'access key PLANTED'"):
+        sql(statement)
+    os.environ["CAPSTAN_PASSWORD"] = password
+    refused("lacks the privilege", lambda: capstan("user", "key", "create", "ann", "--user", "bob"))
+    assert capstan("user", "key", "list") == keys
+
+    outputs = [(work / "n1/audit.log").read_text(), sql("--globals-only", "root", "pg_dumpall")]
+    outputs += [sql(f"TABLE {view}", user) for view in ("pg_roles", "pg_authid", "pg_shadow", "pg_user", "pg_db_role_setting", "pg_shdescription", "system") for user in ("bob", "root")]
+    outputs += [shown(os.environ["CAPSTAN_COMMAND"], *command.split(), "--user", "bob", "--server", ready["native"])
+                for command in ("user list", "user key list", "kv scan --table system", "kv get roles --table system", "logs")]
+    outputs += [shown(*etcd_command(kind, "get", "ann", user=user)) for kind in ("user", "role") for user in ("bob", "root")]
+    outputs += [shown(*CURL, "--user", f"bob:{password}", f"https://{ready['admin']}/{page}") for page in ("status", "metrics", "logs")]
+    assert any("CREATE ROLE ann" in each for each in outputs)
+    for each in outputs:
+        assert (work / "key").read_text().split()[1] not in each, each
+
+
+def older_tables():
+    """A key-value table that only has the name of a gateway's table stays what it is."""
+    capstan("table", "create", "dynamodb.export", "--replicas", "1", "--shards", "1")
+    capstan("kv", "put", "k", "v", "--table", "dynamodb.export")
+    os.environ["CAPSTAN_PASSWORD"] = password
+    capstan("kv", "put", "k", "kept", "--table", "dynamodb.export", "--user", "ann")
+    refused("which a key-value table has", lambda: create_table("export"))
+    refused("ResourceNotFound", lambda: dynamo().delete_table(TableName="export"))
+    capstan("backup", "create", str(work / "older"), "--table", "dynamodb.export,dynamodb.*")
+    capstan("backup", "restore", str(work / "older"), "--table", "dynamodb.*", "--replace")
+    capstan("backup", "restore", str(work / "older"), "--table", "dynamodb.export", "--rename", "dynamodb.export=export")
+    assert "kept" in capstan("kv", "get", "k", "--table", "dynamodb.export")
+
+
 def limits():
     client, session = dynamo(), cql()
     capstan("limit", "set", "--for-user", "ann", "2")

@@ -75,7 +75,7 @@ final class BackupText {
 
     private static List<String> names(Manifest backup) {
         return backup.tables().stream()
-                .map(table -> TableSelection.nameFor(table.name()))
+                .map(table -> TableSelection.nameFor(table.groupName()))
                 .distinct()
                 .toList();
     }

@@ -149,7 +149,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
     }
 
     private void requireRestorable(CapstanClient client) {
-        if (GatewayTables.gatewayOf(name).isPresent())
+        if (name.endsWith(".*") || client.tables().stream().anyMatch(table -> table.name().equals(name) && GatewayTables.gatewayOf(table).isPresent()))
             throw new BackupException(
                     "%s belongs to a gateway, whose tables go back only together; restore a backup",
                     name);

@@ -250,7 +250,7 @@ final class RequestRules {
 
     private void administer(AdminOperation operation) {
         switch (operation) {
-            case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
+            case AdminOperation.CreateTable create -> require(GatewayTables.outsideGateway(Grant.on(CREATE, create.name()), create.policy()));
             case AdminOperation.CreateGrowingTable create -> administer(create.table());
             case AdminOperation.CreatePlacedTable create -> administer(create.table());
             case AdminOperation.CreateDirectoryTable create -> administer(create.placed());
@@ -258,6 +258,10 @@ final class RequestRules {
                     require(Grant.on(ADMINISTER, table(change.table()).name()));
             case AdminOperation.PlaceTable place -> require(Grant.on(ADMINISTER, place.name()));
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
+            // That could make a table a gateway's, or take it away from one.
+            case AdminOperation.CopyTable copy when copy.options().containsKey("partitioning")
+                    && GatewayTables.gatewayOf(copy.name(), copy.options().containsValue("prefix") || table(copy.id()).policy().keepsPrefixes()).isPresent() ->
+                    require(Grant.EVERYTHING);
             case AdminOperation.CopyTable copy -> require(Grant.on(ADMINISTER, copy.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
             case AdminOperation.BoundsRequest bounds ->
@@ -309,7 +313,7 @@ final class RequestRules {
     private void requireRange(TableEntry table, Bytes from, Bytes until) {
         Grant whole = Grant.on(READ, table.name());
         if (!permissions.includeRange(table.name(), from, until)
-                || GatewayTables.gatewayOf(table.name()).isPresent()) require(whole);
+                || GatewayTables.gatewayOf(table).isPresent()) require(whole);
         if (table.policy().partitioning() != Partitioning.RANGE && !permissions.include(whole))
             throw new Denied(
                     ErrorCode.PERMISSION_DENIED,
@@ -342,7 +346,7 @@ final class RequestRules {
     }
 
     private void require(Grant asked) {
-        Grant needed = GatewayTables.outsideGateway(asked);
+        Grant needed = catalog.table(asked.tables()).map(table -> GatewayTables.outsideGateway(asked, table.policy())).orElse(asked);
         if (!permissions.include(needed))
             throw new Denied(ErrorCode.PERMISSION_DENIED, Permissions.denial(user, needed));
     }

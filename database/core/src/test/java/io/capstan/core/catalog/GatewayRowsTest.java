@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,16 +27,26 @@ class GatewayRowsTest {
     }
 
     @Test
+    void anOlderTableWithSuchANameIsNoGateways() {
+        Grant write = Grant.on(Privilege.WRITE, "etcd-backup");
+        assertThat(GatewayTables.outsideGateway(write, TablePolicy.DEFAULT)).isEqualTo(write);
+    }
+
+    private static Grant outsideGateway(Grant needed) {
+        return GatewayTables.outsideGateway(needed, io.capstan.core.policy.PolicyOptions.parse(Map.of("partitioning", "prefix")).orElseThrow());
+    }
+
+    @Test
     void aRequestThatPassesTheGatewayByNeedsMore() {
         assertThat(
-                        GatewayTables.outsideGateway(
+                        outsideGateway(
                                 new Grant(Privilege.READ, "etcd.keys", Bytes.utf8("e"))))
                 .isEqualTo(Grant.on(Privilege.READ, "etcd.keys"));
-        assertThat(GatewayTables.outsideGateway(Grant.on(Privilege.READ, "etcd-tokens")))
+        assertThat(outsideGateway(Grant.on(Privilege.READ, "etcd-tokens")))
                 .isEqualTo(Grant.on(Privilege.READ, "*"));
-        assertThat(GatewayTables.outsideGateway(Grant.on(Privilege.WRITE, "dynamodb.Orders")))
+        assertThat(outsideGateway(Grant.on(Privilege.WRITE, "dynamodb.Orders")))
                 .isEqualTo(Grant.EVERYTHING);
-        assertThat(GatewayTables.outsideGateway(Grant.on(Privilege.WRITE, "cql")))
+        assertThat(outsideGateway(Grant.on(Privilege.WRITE, "cql")))
                 .isEqualTo(Grant.on(Privilege.WRITE, "cql"));
     }
 

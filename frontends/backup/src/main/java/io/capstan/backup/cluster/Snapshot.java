@@ -2,6 +2,7 @@ package io.capstan.backup.cluster;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.format.SavedPlacement;
+import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
@@ -77,7 +78,7 @@ public final class Snapshot {
                                 Comparator.comparing(Snapshot::hasOnlyCurrentRows)
                                         .thenComparing(table -> table.policy().versionAge()))
                         .toList();
-        return selection.select(all, TableEntry::name, "the cluster");
+        return selection.select(all, table -> SavedTable.empty(table.name(), table.policy()).groupName(), "the cluster");
     }
 
     private static boolean hasOnlyCurrentRows(TableEntry table) {

@@ -12,9 +12,7 @@ public record TableSelection(List<String> names) {
 
     /// The name by which users select this table.
     public static String nameFor(String table) {
-        return GatewayTables.gatewayOf(table)
-                .map(gateway -> gateway + ".*")
-                .orElseGet(() -> table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1"));
+        return table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1");
     }
 
     /// Refuses a name that selects nothing. `place` says for that message where the tables are.

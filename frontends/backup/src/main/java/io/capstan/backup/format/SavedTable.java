@@ -2,12 +2,14 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Partitioning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// One table in a backup.
 ///
@@ -34,6 +36,20 @@ public record SavedTable(
         return List.of("range", "prefix").contains(options.getOrDefault("partitioning", "hash"))
                 ? Partitioning.RANGE
                 : Partitioning.HASH;
+    }
+
+    public boolean keepsPrefixes() {
+        return "prefix".equals(options.get("partitioning"));
+    }
+
+    /// The gateway that keeps this table, if any.
+    public Optional<String> gateway() {
+        return GatewayTables.gatewayOf(name, keepsPrefixes());
+    }
+
+    /// Its name, or one such as `cql.*` for all tables of its gateway.
+    public String groupName() {
+        return gateway().map(gateway -> gateway + ".*").orElse(name);
     }
 
     public List<DataFile> files() {

@@ -1,10 +1,13 @@
 package io.capstan.backup.job;
 
+import io.capstan.backup.format.SavedTable;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.catalog.TableEntry;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /// What a restore must know of the gateways for DynamoDB, CQL and etcd. Their tables are useless
 /// without their schemas, so each gateway is restored as a whole.
@@ -19,31 +22,26 @@ final class GatewayRestore {
 
     /// A gateway acts on a schema as soon as it sees it, so schemas come after the data.
     static final Comparator<String> ORDER =
-            Comparator.comparing(GatewayTables::isOwnTable)
-                    .thenComparing(Comparator.naturalOrder());
+            Comparator.comparing(GatewayTables::isOwnName).thenComparing(Comparator.naturalOrder());
 
     private GatewayRestore() {}
 
-    static boolean staysAsItIs(String table) {
-        return table.equals(ETCD_TOKENS);
+    static boolean staysAsItIs(SavedTable table) {
+        return table.name().equals(ETCD_TOKENS) && table.gateway().isPresent();
     }
 
-    static boolean staysAsItIs(String table, Bytes key) {
-        return table.equals(CQL_SCHEMA) && key.startsWith(CQL_NODES);
+    static boolean staysAsItIs(SavedTable table, Bytes key) {
+        return table.name().equals(CQL_SCHEMA) && table.gateway().isPresent() && key.startsWith(CQL_NODES);
     }
 
     /// The tables of the restored gateways that the backup lacks. If they stayed, their rows would
     /// come back in a later table of that name.
-    static List<String> surplus(Collection<String> existing, Collection<String> restored) {
-        List<String> gateways =
-                restored.stream()
-                        .flatMap(table -> GatewayTables.gatewayOf(table).stream())
-                        .distinct()
-                        .toList();
+    static List<String> surplus(Collection<TableEntry> existing, Map<String, SavedTable> restored) {
+        List<String> gateways = restored.values().stream().flatMap(table -> table.gateway().stream()).distinct().toList();
         return existing.stream()
-                .filter(table ->
-                        GatewayTables.gatewayOf(table).filter(gateways::contains).isPresent())
-                .filter(table -> !restored.contains(table) && !staysAsItIs(table))
+                .filter(table -> GatewayTables.gatewayOf(table).filter(gateways::contains).isPresent())
+                .map(TableEntry::name)
+                .filter(name -> !restored.containsKey(name) && !name.equals(ETCD_TOKENS))
                 .toList();
     }
 }

@@ -86,13 +86,13 @@ public final class RestoreJob {
         RestoreJob job = new RestoreJob(client, target, options, progress);
         int nodes = client.nodes().size();
         if (nodes == 0) throw new BackupException("the cluster is still being created; try again");
-        for (SavedTable table : tables) job.tables.put(options.newName(table.name()), table);
+        for (SavedTable table : tables) if (!GatewayRestore.staysAsItIs(table)) job.tables.put(options.newName(table.name()), table);
         job.tables.forEach(job::addDatabase);
         job.removeTablesThatStay();
         job.tables.forEach((name, saved) -> job.check(name, saved, nodes));
         if (!options.replace())
             for (String name : job.surplusTables())
-                if (!GatewayTables.isOwnTable(name)) throw hasOtherData(name);
+                if (!GatewayTables.isOwnName(name)) throw job.hasOtherData(name);
         return job;
     }
 
@@ -117,12 +117,11 @@ public final class RestoreJob {
     private void removeTablesThatStay() {
         tables.keySet()
                 .removeIf(name ->
-                        GatewayRestore.staysAsItIs(name)
-                                || !databaseOf(name).map(db -> db.restores(name)).orElse(true));
+                         !databaseOf(name).map(db -> db.restores(name)).orElse(true));
     }
 
     private List<String> surplusTables() {
-        return GatewayRestore.surplus(existing.keySet(), tables.keySet());
+        return GatewayRestore.surplus(existing.values(), tables);
     }
 
     private void check(String name, SavedTable saved, int nodes) {
@@ -181,9 +180,9 @@ public final class RestoreJob {
         return row.values().stream().map(SavedRow.Value::bytes).toList();
     }
 
-    private static BackupException hasOtherData(String table) {
+    private BackupException hasOtherData(String table) {
         String name = TableSelection.nameFor(table);
-        if (GatewayTables.gatewayOf(table).isPresent())
+        if (Optional.ofNullable(existing.get(table)).flatMap(GatewayTables::gatewayOf).isPresent())
             return new BackupException(
                     "%s holds data that the backup lacks; nothing was changed. Discard that data with --replace, or restore in another cluster",
                     name);
@@ -278,8 +277,7 @@ public final class RestoreJob {
     private boolean canBeUndone(String name) {
         TableEntry table = existing.get(name);
         return table != null
-                && table.policy().has(Trait.TRANSACTIONS)
-                && TableSelection.nameFor(name).equals(name)
+                && table.policy().has(Trait.TRANSACTIONS) && GatewayTables.gatewayOf(table).isEmpty() && TableSelection.nameFor(name).equals(name)
                 && databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
     }
 
@@ -381,7 +379,7 @@ public final class RestoreJob {
                 (before, wanted) -> {
                     if (!wanted.isDeleted()) progress.advance();
                     Bytes key = saved.partitioning().key(wanted.routingKey());
-                    if (GatewayRestore.staysAsItIs(name, key)) return;
+                    if (GatewayRestore.staysAsItIs(saved, key)) return;
                     if (SagaRows.isLease(name, key)) {
                         if (!before.isDeleted())
                             action.accept(before, new SavedRow(wanted.routingKey(), List.of()));

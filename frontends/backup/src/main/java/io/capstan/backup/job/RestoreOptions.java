@@ -53,11 +53,16 @@ public record RestoreOptions(
 
     String newName(String table) {
         String selected = TableSelection.nameFor(table);
-        if (!newNames.containsKey(selected)) return table;
-        return newNames.get(selected) + table.substring(selected.length());
+        return newNames.getOrDefault(selected, selected) + table.substring(selected.length());
     }
 
     void checkNames(List<SavedTable> tables) {
+        for (SavedTable table : tables) {
+            String name = newName(table.name());
+            boolean isRenamed = newNames.containsKey(table.groupName()) || !name.equals(table.name());
+            if (isRenamed && table.gateway().or(() -> GatewayTables.gatewayOf(name, table.keepsPrefixes())).isPresent())
+                throw new BackupException("%s cannot be renamed so: the tables of a gateway keep their names; restore it in another cluster", table.name());
+        }
         var _ =
                 new TableSelection(List.copyOf(newNames.keySet()))
                         .select(tables, SavedTable::name, "this restore");
@@ -71,10 +76,7 @@ public record RestoreOptions(
 
     /// Refuses a new name that this table cannot have.
     public static void checkName(String old, String name) {
-        if (GatewayTables.gatewayOf(old).or(() -> GatewayTables.gatewayOf(name)).isPresent())
-            throw new BackupException(
-                    "%s cannot become %s; the tables of a gateway keep their names, so restore them in another cluster",
-                    old, name);
+        
         Optional<Outcome.Refused> refusal = RequestLimits.nameRefusal(name);
         if (refusal.isPresent()) throw new BackupException("%s", refusal.get().message());
         if (SavedSqlCatalog.isIn(old)

@@ -1,4 +1,5 @@
 package io.capstan.cql.catalog;
+import io.capstan.serving.cluster.Cluster;
 
 import java.util.Objects;
 import java.util.ArrayList;
@@ -168,9 +169,7 @@ public final class SchemaFollower {
                                 node.cluster()
                                         .ensureTable(
                                                 SchemaRows.TABLE,
-                                                new TreeMap<>(
-                                                        Collections.singletonMap(
-                                                                "partitioning", "range")),
+                                                Cluster.ownTableOptions(1),
                                                 use,
                                                 failed));
     }

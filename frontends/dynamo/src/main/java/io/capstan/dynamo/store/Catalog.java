@@ -1,4 +1,5 @@
 package io.capstan.dynamo.store;
+import io.capstan.serving.cluster.Cluster;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
@@ -75,10 +76,7 @@ public final class Catalog {
     private Deferred<TableId> id() {
         Optional<TableEntry> known = node.view().table(TABLE);
         if (known.isPresent()) return Deferred.of(known.get().id());
-        SortedMap<String, String> options = new TreeMap<>();
-        options.put("partitioning", "range");
-        options.put("shards", "1");
-        return ensureTable(TABLE, options)
+        return ensureTable(TABLE, Cluster.ownTableOptions(1))
                 .map(TableEntry::id)
                 .recover(failure -> {
                     throw Storage.unavailable(failure.text());
@@ -106,7 +104,7 @@ public final class Catalog {
                         CatalogKeys.table(TableDefinition.storageName(name)))
                 .map(row ->
                         row.map(found ->
-                                TableEntryCodec.INSTANCE.read(new WireReader(found.value()))));
+                                TableEntryCodec.INSTANCE.read(new WireReader(found.value()))).filter(entry -> entry.policy().keepsPrefixes()));
     }
 
     /// Shows the visitor the definitions with names after this one, in order, until it returns

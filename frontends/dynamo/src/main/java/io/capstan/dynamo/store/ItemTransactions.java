@@ -69,7 +69,12 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     }
 
     /// `digest` is that of the request.
-    public record Token(Bytes key, Bytes digest) {}
+    public record Token(Bytes key, Bytes digest) {
+        /// The zero after the partition keeps it apart from the keys of deadlines.
+        public Token {
+            key = key.slice(0, Long.BYTES).concat(Bytes.wrap(new byte[1])).concat(key.slice(Long.BYTES, key.length()));
+        }
+    }
 
     /// One result for each part, with both images. Nothing was written unless all are applied and
     /// it is no replay of a token.
@@ -86,9 +91,7 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     public Deferred<Ending> run(List<Part> parts, @Nullable Token token) {
         for (Part part : parts) part.table().require("A transaction");
         if (token == null) return attempt(parts, null, null, 1);
-        SortedMap<String, String> options = new TreeMap<>();
-        options.put("shards", "4");
-        return catalog.ownTable(TOKENS, options).then(tokens -> attempt(parts, token, tokens, 1));
+        return catalog.ownTable(TOKENS, Cluster.ownTableOptions(4)).then(tokens -> attempt(parts, token, tokens, 1));
     }
 
     private Deferred<Ending> attempt(

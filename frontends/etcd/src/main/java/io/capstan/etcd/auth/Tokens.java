@@ -18,6 +18,7 @@ import io.capstan.serving.session.User;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +147,7 @@ public final class Tokens {
         node.cluster()
                 .ensureTable(
                         TABLE,
-                        Collections.singletonMap("shards", "1"),
+                        io.capstan.serving.cluster.Cluster.ownTableOptions(1),
                         table ->
                                 node.cluster()
                                         .write(
@@ -171,8 +172,7 @@ public final class Tokens {
 
     private static Bytes digest(String token) {
         try {
-            return Bytes.wrap(
-                    MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(token).toArray()));
+            return Bytes.utf8(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(token).toArray())));
         } catch (java.security.NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

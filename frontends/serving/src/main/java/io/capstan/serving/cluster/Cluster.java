@@ -20,6 +20,8 @@ import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -46,17 +48,24 @@ public interface Cluster {
 
     /// Creates a table with the options of `capstan table create`, unless one has this name.
     /// Without `replicas` it gets as many as the cluster can hold, up to three. `ready` runs once
-    /// this node's [ClusterView] has the table.
+    /// this node's [ClusterView] has the table. A gateway's tables need `partitioning=prefix`; if another kind has the name, that is refused.
     void ensureTable(
             String name,
             Map<String, String> options,
             Consumer<TableEntry> ready,
             Consumer<Outcome> failed);
 
-    /// Drops the table if its name still belongs to its id.
-    default void dropTable(TableEntry table, Consumer<Outcome> then) {
-        administer(new AdminOperation.DropTableWithId(table.id(), table.name()), then);
+    /// The options of a table for a gateway's own rows. No key of it may look like a
+    /// [io.capstan.core.program.Deadline]'s.
+    static SortedMap<String, String> ownTableOptions(int shards) {
+        SortedMap<String, String> options = new TreeMap<>();
+        options.put("partitioning", "prefix");
+        options.put("shards", Integer.toString(shards));
+        return options;
     }
+
+    /// Drops the table if its name still belongs to its id. One that is no gateway's counts as unknown.
+    void dropTable(TableEntry table, Consumer<Outcome> then);
 
     default void administer(
             AdminOperation.ClusterAdminOperation operation, Consumer<Outcome> then) {

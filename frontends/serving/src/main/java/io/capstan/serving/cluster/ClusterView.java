@@ -22,6 +22,7 @@ public interface ClusterView {
     /// All members by id, this one included.
     List<ClusterNode> nodes();
 
+    /// Leaves out a table that only has the name of a gateway's table.
     Optional<TableEntry> table(String name);
 
     /// The tables whose names begin with this prefix.

@@ -104,12 +104,12 @@ final class HostView implements ClusterView {
 
     @Override
     public Optional<TableEntry> table(String name) {
-        return catalog.table(name);
+        return catalog.table(name).filter(table -> !TableCreation.isForeign(table));
     }
 
     @Override
     public List<TableEntry> tables(String prefix) {
-        return catalog.tables().stream().filter(table -> table.name().startsWith(prefix)).toList();
+        return catalog.tables().stream().filter(table -> table.name().startsWith(prefix) && !TableCreation.isForeign(table)).toList();
     }
 
     @Override

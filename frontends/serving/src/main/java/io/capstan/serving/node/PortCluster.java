@@ -8,6 +8,8 @@ import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.client.transaction.TransactionPort;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -78,6 +80,13 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
             Consumer<TableEntry> ready,
             Consumer<Outcome> failed) {
         loop.execute(new TableCreation(this, name, options, ready, failed)::start);
+    }
+
+    @Override
+    public void dropTable(TableEntry table, Consumer<Outcome> then) {
+        if (TableCreation.isForeign(table))
+            loop.execute(() -> then.accept(new Outcome.Refused(ErrorCode.UNKNOWN_TABLE, "the gateway has no table " + table.name())));
+        else administer(new AdminOperation.DropTableWithId(table.id(), table.name()), then);
     }
 
     @Override

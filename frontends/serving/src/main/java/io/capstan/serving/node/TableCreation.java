@@ -1,6 +1,7 @@
 package io.capstan.serving.node;
 
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
@@ -36,6 +37,11 @@ record TableCreation(
         Consumer<Outcome> failed) {
 
     private static final Duration POLL = Duration.ofMillis(5);
+
+    /// Whether a user has created it under a name that gateways use.
+    static boolean isForeign(TableEntry table) {
+        return !table.policy().keepsPrefixes() && GatewayTables.gatewayOf(table.name(), true).isPresent();
+    }
 
     void start() {
         cluster.get(
@@ -84,13 +90,14 @@ record TableCreation(
     }
 
     private void awaitCatalog(Outcome outcome) {
-        if (outcome instanceof Outcome.Done done)
-            poll(
-                    TableEntryCodec.INSTANCE
-                            .read(new WireReader(rows(done).getFirst().value()))
-                            .id(),
-                    cluster.monotonicNanos() + Cluster.DEADLINE.toNanos());
-        else failed.accept(outcome);
+        if (!(outcome instanceof Outcome.Done done)) {
+            failed.accept(outcome);
+            return;
+        }
+        TableEntry table = TableEntryCodec.INSTANCE.read(new WireReader(rows(done).getFirst().value()));
+        if (isForeign(table))
+            failed.accept(new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, "the gateway needs the name " + name + ", which a key-value table has; restore a backup of that table under another name, and drop it"));
+        else poll(table.id(), cluster.monotonicNanos() + Cluster.DEADLINE.toNanos());
     }
 
     private void poll(TableId id, long untilNanos) {

@@ -360,7 +360,7 @@ public final class CatalogNamespace implements Namespace {
         List<RelationDefinition> tables = new ArrayList<>();
         for (Keyspace keyspace : database.store().keyspacesAtHand()) {
             if (KeyspaceNames.belongsToSql(keyspace.name())
-                    || GatewayTables.gatewayOf(keyspace.name()).isPresent()
+                    || keyspace.isOfGateway()
                     || catalog.relation(schema.oid(), keyspace.name()).isPresent()) continue;
             tables.add(KeyValueRowFormat.definition(keyspace, schema.oid()));
         }

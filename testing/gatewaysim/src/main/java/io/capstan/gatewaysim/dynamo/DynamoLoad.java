@@ -1,9 +1,10 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.dynamo.table.Slots;
+import io.capstan.core.catalog.GatewayTables;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
+import io.capstan.dynamo.table.Slots;
 import io.capstan.serving.json.Json;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.simulation.ExternalWorkload;
@@ -59,7 +60,7 @@ final class DynamoLoad implements ClientLoad {
 
     @Override
     public void addTable(TableSpec spec, TableId id, Guarantees promised) {
-        if (spec.policy().keepsPrefixes()) itemTable = id;
+        if (!GatewayTables.isOwnName(spec.name())) itemTable = id;
         tables.add(id);
         if (tables.size() != run.config().tables().size()) return;
         var clients = new DynamoClients(run, random.stream("clients"));

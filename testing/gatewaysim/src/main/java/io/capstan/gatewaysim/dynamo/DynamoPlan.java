@@ -36,8 +36,8 @@ public record DynamoPlan() implements ExternalWorkload {
                         TableDefinition.storageName(ItemRequests.TABLE),
                         replicas,
                         "partitioning=prefix,shards=" + shards),
-                table("dynamodb-tables", replicas, "partitioning=range"),
-                table("dynamodb-tokens", replicas, "shards=1"));
+                table("dynamodb-tables", replicas, "partitioning=prefix,shards=1"),
+                table("dynamodb-tokens", replicas, "partitioning=prefix,shards=1"));
     }
 
     private static TableSpec table(String name, int replicas, String options) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.serving.Gateway;
@@ -50,7 +52,7 @@ class GatewayClusterTest {
                 requests(place)
                         .ensureTable(
                                 "etcd.t",
-                                Map.of("shards", "1"),
+                                Map.of("shards", "1", "partitioning", "prefix"),
                                 then,
                                 failed -> {
                                     throw new AssertionError(failed.toString());
@@ -93,6 +95,17 @@ class GatewayClusterTest {
                             outcomes::add);
         cluster.runUntil(() -> outcomes.size() == 600);
         assertThat(outcomes).allMatch(Outcome.Done.class::isInstance);
+    }
+
+    @Test
+    void aGatewayNeitherAdoptsNorDropsAnotherTableOfItsName() {
+        var creation = new AdminOperation.CreateTable("etcd.old", TablePolicy.DEFAULT);
+        cluster.<Outcome>await(then -> requests(1).administer(creation, then));
+        Outcome adoption = cluster.<Outcome>await(then -> requests(1).ensureTable("etcd.old", Map.of("partitioning", "prefix"), _ -> {}, then));
+        assertThat(adoption.toString()).contains("which a key-value table has");
+        assertThat(cluster.gateways().node(1).view().tables("etcd")).isEmpty();
+        TableEntry old = cluster.world().node(1).host().knowledge().catalog().table("etcd.old").orElseThrow();
+        assertThat(cluster.<Outcome>await(then -> requests(1).dropTable(old, then))).isInstanceOf(Outcome.Refused.class);
     }
 
     @Test

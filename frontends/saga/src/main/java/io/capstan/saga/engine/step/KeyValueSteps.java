@@ -70,11 +70,14 @@ final class KeyValueSteps {
                 Bytes key = Bytes.utf8(values.text(operation.key()));
                 for (Privilege needed : privileges(operation)) {
                     var grant =
-                            GatewayTables.outsideGateway(new Grant(needed, operation.table(), key));
+                            new Grant(needed, operation.table(), key);
                     if (!permissions.include(grant))
                         throw StepFailure.denied(Permissions.denial(owner, grant));
                 }
-                work.apply(operation, tables.computeIfAbsent(operation.table(), this::table), key);
+                Table table = tables.computeIfAbsent(operation.table(), this::table);
+                if (GatewayTables.gatewayOf(table.entry()).isPresent())
+                    throw StepFailure.denied("table " + operation.table() + " belongs to a gateway; use that gateway's clients");
+                work.apply(operation, table, key);
             }
             return new AttemptOutcome.Done(values.result());
         } catch (StepFailure failure) {
