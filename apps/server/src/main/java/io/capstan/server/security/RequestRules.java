@@ -12,7 +12,7 @@ import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.id.ShardId;
@@ -258,10 +258,6 @@ final class RequestRules {
                     require(Grant.on(ADMINISTER, table(change.table()).name()));
             case AdminOperation.PlaceTable place -> require(Grant.on(ADMINISTER, place.name()));
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
-            // That could make a table a gateway's, or take it away from one.
-            case AdminOperation.CopyTable copy when copy.options().containsKey("partitioning")
-                    && GatewayTables.gatewayOf(copy.name(), copy.options().containsValue("prefix") || table(copy.id()).policy().keepsPrefixes()).isPresent() ->
-                    require(Grant.EVERYTHING);
             case AdminOperation.CopyTable copy -> require(Grant.on(ADMINISTER, copy.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
             case AdminOperation.BoundsRequest bounds ->
@@ -313,7 +309,7 @@ final class RequestRules {
     private void requireRange(TableEntry table, Bytes from, Bytes until) {
         Grant whole = Grant.on(READ, table.name());
         if (!permissions.includeRange(table.name(), from, until)
-                || GatewayTables.gatewayOf(table).isPresent()) require(whole);
+                || table.gateway().isPresent()) require(whole);
         if (table.policy().partitioning() != Partitioning.RANGE && !permissions.include(whole))
             throw new Denied(
                     ErrorCode.PERMISSION_DENIED,

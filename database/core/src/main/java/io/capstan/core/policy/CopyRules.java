@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy from) {
 
     private static final String SQL_PREFIX = "sql.";
-    private static final String GATEWAY_TABLES = "(cql|dynamodb|etcd)[.-].*";
 
     /// Whether the table cannot get these options where it is.
     public boolean needsCopy(Map<String, String> changes) {
@@ -83,7 +82,7 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
                             + lost.get()
                             + "; create another SQL table, and fill it with INSERT ... SELECT",
                     unchanged(changes));
-        if (table.matches(GATEWAY_TABLES)
+        if (GatewayTables.gatewayOf(table, from.keepsPrefixes() || to.keepsPrefixes()).isPresent()
                 && (changeForSql(to).isPresent() || from.keepsPrefixes() != to.keepsPrefixes()))
             return new PolicyCheck.Refused(
                     "a gateway keeps its rows in table '"

@@ -7,6 +7,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.policy.GatewayTables;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.capstan.backup.cluster;
 
 import io.capstan.backup.BackupException;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import java.util.List;
 import java.util.function.Function;
 

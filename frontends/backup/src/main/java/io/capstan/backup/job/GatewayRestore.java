@@ -2,7 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import java.util.Collection;
 import java.util.Comparator;
@@ -39,7 +39,7 @@ final class GatewayRestore {
     static List<String> surplus(Collection<TableEntry> existing, Map<String, SavedTable> restored) {
         List<String> gateways = restored.values().stream().flatMap(table -> table.gateway().stream()).distinct().toList();
         return existing.stream()
-                .filter(table -> GatewayTables.gatewayOf(table).filter(gateways::contains).isPresent())
+                .filter(table -> table.gateway().filter(gateways::contains).isPresent())
                 .map(TableEntry::name)
                 .filter(name -> !restored.containsKey(name) && !name.equals(ETCD_TOKENS))
                 .toList();

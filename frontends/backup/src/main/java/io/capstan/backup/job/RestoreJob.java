@@ -15,7 +15,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
@@ -182,7 +182,7 @@ public final class RestoreJob {
 
     private BackupException hasOtherData(String table) {
         String name = TableSelection.nameFor(table);
-        if (Optional.ofNullable(existing.get(table)).flatMap(GatewayTables::gatewayOf).isPresent())
+        if (Optional.ofNullable(existing.get(table)).flatMap(TableEntry::gateway).isPresent())
             return new BackupException(
                     "%s holds data that the backup lacks; nothing was changed. Discard that data with --replace, or restore in another cluster",
                     name);
@@ -277,7 +277,7 @@ public final class RestoreJob {
     private boolean canBeUndone(String name) {
         TableEntry table = existing.get(name);
         return table != null
-                && table.policy().has(Trait.TRANSACTIONS) && GatewayTables.gatewayOf(table).isEmpty() && TableSelection.nameFor(name).equals(name)
+                && table.policy().has(Trait.TRANSACTIONS) && table.gateway().isEmpty() && TableSelection.nameFor(name).equals(name)
                 && databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
     }
 

@@ -4,7 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;

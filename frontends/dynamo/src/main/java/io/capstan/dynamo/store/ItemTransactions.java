@@ -13,6 +13,7 @@ import io.capstan.dynamo.program.ItemChange;
 import io.capstan.dynamo.program.ItemWrite;
 import io.capstan.dynamo.program.WriteProgram;
 import io.capstan.dynamo.program.WriteResult;
+import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ApiException;
@@ -70,9 +71,9 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
 
     /// `digest` is that of the request.
     public record Token(Bytes key, Bytes digest) {
-        /// The zero after the partition keeps it apart from the keys of deadlines.
+        /// A hash in front spreads the tokens over the shards.
         public Token {
-            key = key.slice(0, Long.BYTES).concat(Bytes.wrap(new byte[1])).concat(key.slice(Long.BYTES, key.length()));
+            key = RowKeys.digest(key).slice(0, Long.BYTES).concat(key);
         }
     }
 

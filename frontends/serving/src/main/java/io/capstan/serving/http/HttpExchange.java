@@ -75,6 +75,7 @@ public interface HttpExchange {
     /// Collects the body. `tooLarge` runs instead of `then` if it has more than `maxBytes`. If the
     /// node has no memory for it, the client gets status 503.
     default void readAll(int maxBytes, Consumer<Bytes> then, Runnable tooLarge) {
-        readBody(new WholeBody(this, maxBytes, then, tooLarge));
+        if (WholeBody.announcedBytes(this) > maxBytes) tooLarge.run();
+        else readBody(new WholeBody(this, maxBytes, then, tooLarge));
     }
 }

@@ -21,6 +21,16 @@ final class WholeBody implements HttpExchange.BodyListener {
         body = new PartBuffer(exchange);
     }
 
+    /// 0 if the request does not say.
+    static long announcedBytes(HttpExchange exchange) {
+        String length = exchange.header("content-length");
+        try {
+            return length == null ? 0 : Long.parseLong(length);
+        } catch (NumberFormatException _) {
+            return 0;
+        }
+    }
+
     @Override
     public void data(Bytes part) {
         if (isRefused) return;

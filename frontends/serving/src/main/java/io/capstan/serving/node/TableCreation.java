@@ -1,7 +1,7 @@
 package io.capstan.serving.node;
 
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;

@@ -1,6 +1,6 @@
 package io.capstan.sql.store;
 
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.shard.Partitioning;

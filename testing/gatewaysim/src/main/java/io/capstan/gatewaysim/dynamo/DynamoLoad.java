@@ -1,6 +1,6 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;

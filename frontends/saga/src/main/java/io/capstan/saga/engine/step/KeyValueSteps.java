@@ -11,7 +11,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
-import io.capstan.core.catalog.GatewayTables;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
@@ -75,7 +75,7 @@ final class KeyValueSteps {
                         throw StepFailure.denied(Permissions.denial(owner, grant));
                 }
                 Table table = tables.computeIfAbsent(operation.table(), this::table);
-                if (GatewayTables.gatewayOf(table.entry()).isPresent())
+                if (table.entry().gateway().isPresent())
                     throw StepFailure.denied("table " + operation.table() + " belongs to a gateway; use that gateway's clients");
                 work.apply(operation, table, key);
             }

@@ -1,4 +1,4 @@
-package io.capstan.core.catalog;
+package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.access.Grant;
@@ -20,10 +20,6 @@ public final class GatewayTables {
     private GatewayTables() {}
 
     /// The gateway that keeps this table, if any.
-    public static Optional<String> gatewayOf(TableEntry table) {
-        return gatewayOf(table.name(), table.policy().keepsPrefixes());
-    }
-
     public static Optional<String> gatewayOf(String table, boolean keepsPrefixes) {
         if (!keepsPrefixes) return Optional.empty();
         for (String gateway : GATEWAYS)
