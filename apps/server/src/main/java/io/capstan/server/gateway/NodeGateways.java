@@ -1,4 +1,6 @@
 package io.capstan.server.gateway;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.format.Feature;
@@ -80,9 +82,7 @@ public final class NodeGateways implements AutoCloseable {
                 .forEach((kind, at) ->
                         advertised.put(
                                 kind,
-                                at.getAddress().isAnyLocalAddress()
-                                        ? settings.advertisedHost() + ":" + at.getPort()
-                                        : Addresses.print(at)));
+                                advertised(kind, at)));
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         loop.execute(() -> {
             shared.start(
@@ -98,6 +98,15 @@ public final class NodeGateways implements AutoCloseable {
         if (!ports.isEmpty())
             started.completeOnTimeout(false, START_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
+    }
+
+    /// CQL can tell its drivers only IP addresses.
+    private String advertised(GatewayKind kind, InetSocketAddress at) {
+        String named = at.getAddress().isAnyLocalAddress() ? settings.advertisedHost() + ":" + at.getPort() : Addresses.print(at);
+        if (kind != GatewayKind.CQL) return named;
+        InetAddress resolved = new InetSocketAddress(Addresses.peer(named).getHostString(), 0).getAddress();
+        if (resolved == null) return named;
+        return (resolved instanceof Inet6Address ? "[" + resolved.getHostAddress() + "]" : resolved.getHostAddress()) + ":" + at.getPort();
     }
 
     private void start(GatewayKind kind, GatewayPort port) {
