@@ -125,7 +125,8 @@ final class RestoreCommand implements Callable<Integer> {
                 client,
                 target,
                 backup,
-                new TableSelection(tables).select(all, SavedTable::groupName, "backup " + folder.id()));
+                new TableSelection(tables)
+                        .select(all, SavedTable::groupName, "backup " + folder.id()));
     }
 
     private static boolean holdsUsers(SavedTable table) {

@@ -15,7 +15,6 @@ import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Transaction;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.Trait;
@@ -149,7 +148,10 @@ public final class TableRestoreCommand implements Callable<Integer> {
     }
 
     private void requireRestorable(CapstanClient client) {
-        if (name.endsWith(".*") || client.tables().stream().anyMatch(table -> table.name().equals(name) && table.gateway().isPresent()))
+        if (name.endsWith(".*")
+                || client.tables().stream()
+                        .anyMatch(
+                                table -> table.name().equals(name) && table.gateway().isPresent()))
             throw new BackupException(
                     "%s belongs to a gateway, whose tables go back only together; restore a backup",
                     name);

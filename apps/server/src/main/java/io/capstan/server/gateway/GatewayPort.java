@@ -1,7 +1,7 @@
 package io.capstan.server.gateway;
 
 import io.capstan.core.Bytes;
-import io.capstan.server.Addresses;
+import io.capstan.core.port.HostPort;
 import io.capstan.server.http.HttpContext;
 import io.capstan.server.http.HttpSession;
 import io.capstan.server.listener.ClientProtocol;
@@ -17,6 +17,7 @@ import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.GatewaySession;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,10 @@ final class GatewayPort implements ClientProtocol {
 
     void stop() {
         if (gateway != null) gateway.stop();
+    }
+
+    static String print(InetSocketAddress at) {
+        return HostPort.parse(at.getAddress().getHostAddress() + ":" + at.getPort()).toString();
     }
 
     GatewayLoop loop() {
@@ -115,7 +120,7 @@ final class GatewayPort implements ClientProtocol {
                             : new InsecureClient(
                                     loop,
                                     socket.peer().getAddress().getHostAddress(),
-                                    Addresses.print(socket.localAddress()));
+                                    print(socket.localAddress()));
         }
 
         private void admitUser() {

@@ -1,6 +1,4 @@
 package io.capstan.server.gateway;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.format.Feature;
@@ -9,7 +7,6 @@ import io.capstan.dynamo.DynamoGateway;
 import io.capstan.etcd.EtcdGateway;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
-import io.capstan.server.Addresses;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
@@ -78,11 +75,7 @@ public final class NodeGateways implements AutoCloseable {
                             .registerConnections(kind.word(), listener, Listener::connections);
                 });
         SortedMap<GatewayKind, String> advertised = new TreeMap<>();
-        addresses()
-                .forEach((kind, at) ->
-                        advertised.put(
-                                kind,
-                                advertised(kind, at)));
+        addresses().forEach((kind, at) -> advertised.put(kind, advertised(kind, at)));
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         loop.execute(() -> {
             shared.start(
@@ -102,11 +95,11 @@ public final class NodeGateways implements AutoCloseable {
 
     /// CQL can tell its drivers only IP addresses.
     private String advertised(GatewayKind kind, InetSocketAddress at) {
-        String named = at.getAddress().isAnyLocalAddress() ? settings.advertisedHost() + ":" + at.getPort() : Addresses.print(at);
+        if (!at.getAddress().isAnyLocalAddress()) return GatewayPort.print(at);
+        String named = settings.advertisedHost() + ":" + at.getPort();
         if (kind != GatewayKind.CQL) return named;
-        InetAddress resolved = new InetSocketAddress(Addresses.peer(named).getHostString(), 0).getAddress();
-        if (resolved == null) return named;
-        return (resolved instanceof Inet6Address ? "[" + resolved.getHostAddress() + "]" : resolved.getHostAddress()) + ":" + at.getPort();
+        var resolved = new InetSocketAddress(settings.advertisedHost(), at.getPort());
+        return resolved.isUnresolved() ? named : GatewayPort.print(resolved);
     }
 
     private void start(GatewayKind kind, GatewayPort port) {

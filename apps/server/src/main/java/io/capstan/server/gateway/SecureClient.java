@@ -1,6 +1,5 @@
 package io.capstan.server.gateway;
 
-import io.capstan.server.Addresses;
 import io.capstan.server.listener.SocketConnection;
 import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.security.Caller;
@@ -36,7 +35,7 @@ final class SecureClient implements RemoteClient {
 
     @Override
     public String localAddress() {
-        return Addresses.print(socket.localAddress());
+        return GatewayPort.print(socket.localAddress());
     }
 
     @Override

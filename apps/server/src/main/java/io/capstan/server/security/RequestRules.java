@@ -250,7 +250,10 @@ final class RequestRules {
 
     private void administer(AdminOperation operation) {
         switch (operation) {
-            case AdminOperation.CreateTable create -> require(GatewayTables.outsideGateway(Grant.on(CREATE, create.name()), create.policy()));
+            case AdminOperation.CreateTable create ->
+                    require(
+                            GatewayTables.outsideGateway(
+                                    Grant.on(CREATE, create.name()), create.policy()));
             case AdminOperation.CreateGrowingTable create -> administer(create.table());
             case AdminOperation.CreatePlacedTable create -> administer(create.table());
             case AdminOperation.CreateDirectoryTable create -> administer(create.placed());
@@ -308,8 +311,8 @@ final class RequestRules {
     /// A page of a hash table ends at any row, and its continuation contains that row's key.
     private void requireRange(TableEntry table, Bytes from, Bytes until) {
         Grant whole = Grant.on(READ, table.name());
-        if (!permissions.includeRange(table.name(), from, until)
-                || table.gateway().isPresent()) require(whole);
+        if (!permissions.includeRange(table.name(), from, until) || table.gateway().isPresent())
+            require(whole);
         if (table.policy().partitioning() != Partitioning.RANGE && !permissions.include(whole))
             throw new Denied(
                     ErrorCode.PERMISSION_DENIED,
@@ -342,7 +345,10 @@ final class RequestRules {
     }
 
     private void require(Grant asked) {
-        Grant needed = catalog.table(asked.tables()).map(table -> GatewayTables.outsideGateway(asked, table.policy())).orElse(asked);
+        Grant needed =
+                catalog.table(asked.tables())
+                        .map(table -> GatewayTables.outsideGateway(asked, table.policy()))
+                        .orElse(asked);
         if (!permissions.include(needed))
             throw new Denied(ErrorCode.PERMISSION_DENIED, Permissions.denial(user, needed));
     }

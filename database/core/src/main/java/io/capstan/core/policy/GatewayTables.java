@@ -23,7 +23,8 @@ public final class GatewayTables {
     public static Optional<String> gatewayOf(String table, boolean keepsPrefixes) {
         if (!keepsPrefixes) return Optional.empty();
         for (String gateway : GATEWAYS)
-            if (table.startsWith(gateway + ".") || table.startsWith(gateway + "-")) return Optional.of(gateway);
+            if (table.startsWith(gateway + ".") || table.startsWith(gateway + "-"))
+                return Optional.of(gateway);
         return Optional.empty();
     }
 
@@ -32,9 +33,9 @@ public final class GatewayTables {
         return GATEWAYS.stream().anyMatch(gateway -> table.startsWith(gateway + "-"));
     }
 
-    /// What a request to this table needs if it passes the gateway by. The keys of a gateway's table
-    /// are not its users' keys, so a grant with a prefix allows nothing. A write could break its
-    /// indexes, or forge a login.
+    /// What a request to this table needs if it passes the gateway by. The keys of a gateway's
+    /// table are not its users' keys, so a grant with a prefix allows nothing. A write could break
+    /// its indexes, or forge a login.
     public static Grant outsideGateway(Grant needed, TablePolicy policy) {
         if (gatewayOf(needed.tables(), policy.keepsPrefixes()).isEmpty()) return needed;
         boolean isOwn = isOwnName(needed.tables());

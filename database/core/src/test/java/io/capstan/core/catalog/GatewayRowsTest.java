@@ -34,14 +34,15 @@ class GatewayRowsTest {
     }
 
     private static Grant outsideGateway(Grant needed) {
-        return GatewayTables.outsideGateway(needed, io.capstan.core.policy.PolicyOptions.parse(Map.of("partitioning", "prefix")).orElseThrow());
+        return GatewayTables.outsideGateway(
+                needed,
+                io.capstan.core.policy.PolicyOptions.parse(Map.of("partitioning", "prefix"))
+                        .orElseThrow());
     }
 
     @Test
     void aRequestThatPassesTheGatewayByNeedsMore() {
-        assertThat(
-                        outsideGateway(
-                                new Grant(Privilege.READ, "etcd.keys", Bytes.utf8("e"))))
+        assertThat(outsideGateway(new Grant(Privilege.READ, "etcd.keys", Bytes.utf8("e"))))
                 .isEqualTo(Grant.on(Privilege.READ, "etcd.keys"));
         assertThat(outsideGateway(Grant.on(Privilege.READ, "etcd-tokens")))
                 .isEqualTo(Grant.on(Privilege.READ, "*"));

@@ -78,7 +78,10 @@ public final class Snapshot {
                                 Comparator.comparing(Snapshot::hasOnlyCurrentRows)
                                         .thenComparing(table -> table.policy().versionAge()))
                         .toList();
-        return selection.select(all, table -> SavedTable.empty(table.name(), table.policy()).groupName(), "the cluster");
+        return selection.select(
+                all,
+                table -> SavedTable.empty(table.name(), table.policy()).groupName(),
+                "the cluster");
     }
 
     private static boolean hasOnlyCurrentRows(TableEntry table) {

@@ -1,7 +1,6 @@
 package io.capstan.backup.cluster;
 
 import io.capstan.backup.BackupException;
-import io.capstan.core.policy.GatewayTables;
 import java.util.List;
 import java.util.function.Function;
 

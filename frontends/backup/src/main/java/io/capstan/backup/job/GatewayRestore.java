@@ -31,13 +31,19 @@ final class GatewayRestore {
     }
 
     static boolean staysAsItIs(SavedTable table, Bytes key) {
-        return table.name().equals(CQL_SCHEMA) && table.gateway().isPresent() && key.startsWith(CQL_NODES);
+        return table.name().equals(CQL_SCHEMA)
+                && table.gateway().isPresent()
+                && key.startsWith(CQL_NODES);
     }
 
     /// The tables of the restored gateways that the backup lacks. If they stayed, their rows would
     /// come back in a later table of that name.
     static List<String> surplus(Collection<TableEntry> existing, Map<String, SavedTable> restored) {
-        List<String> gateways = restored.values().stream().flatMap(table -> table.gateway().stream()).distinct().toList();
+        List<String> gateways =
+                restored.values().stream()
+                        .flatMap(table -> table.gateway().stream())
+                        .distinct()
+                        .toList();
         return existing.stream()
                 .filter(table -> table.gateway().filter(gateways::contains).isPresent())
                 .map(TableEntry::name)

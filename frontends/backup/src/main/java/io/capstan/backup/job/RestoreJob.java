@@ -86,7 +86,9 @@ public final class RestoreJob {
         RestoreJob job = new RestoreJob(client, target, options, progress);
         int nodes = client.nodes().size();
         if (nodes == 0) throw new BackupException("the cluster is still being created; try again");
-        for (SavedTable table : tables) if (!GatewayRestore.staysAsItIs(table)) job.tables.put(options.newName(table.name()), table);
+        for (SavedTable table : tables)
+            if (!GatewayRestore.staysAsItIs(table))
+                job.tables.put(options.newName(table.name()), table);
         job.tables.forEach(job::addDatabase);
         job.removeTablesThatStay();
         job.tables.forEach((name, saved) -> job.check(name, saved, nodes));
@@ -116,8 +118,7 @@ public final class RestoreJob {
 
     private void removeTablesThatStay() {
         tables.keySet()
-                .removeIf(name ->
-                         !databaseOf(name).map(db -> db.restores(name)).orElse(true));
+                .removeIf(name -> !databaseOf(name).map(db -> db.restores(name)).orElse(true));
     }
 
     private List<String> surplusTables() {
@@ -277,7 +278,9 @@ public final class RestoreJob {
     private boolean canBeUndone(String name) {
         TableEntry table = existing.get(name);
         return table != null
-                && table.policy().has(Trait.TRANSACTIONS) && table.gateway().isEmpty() && TableSelection.nameFor(name).equals(name)
+                && table.policy().has(Trait.TRANSACTIONS)
+                && table.gateway().isEmpty()
+                && TableSelection.nameFor(name).equals(name)
                 && databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
     }
 

@@ -59,9 +59,15 @@ public record RestoreOptions(
     void checkNames(List<SavedTable> tables) {
         for (SavedTable table : tables) {
             String name = newName(table.name());
-            boolean isRenamed = newNames.containsKey(table.groupName()) || !name.equals(table.name());
-            if (isRenamed && table.gateway().or(() -> GatewayTables.gatewayOf(name, table.keepsPrefixes())).isPresent())
-                throw new BackupException("%s cannot be renamed so: the tables of a gateway keep their names; restore it in another cluster", table.name());
+            boolean isRenamed =
+                    newNames.containsKey(table.groupName()) || !name.equals(table.name());
+            if (isRenamed
+                    && table.gateway()
+                            .or(() -> GatewayTables.gatewayOf(name, table.keepsPrefixes()))
+                            .isPresent())
+                throw new BackupException(
+                        "%s cannot be renamed so: the tables of a gateway keep their names; restore it in another cluster",
+                        table.name());
         }
         var _ =
                 new TableSelection(List.copyOf(newNames.keySet()))
@@ -76,7 +82,7 @@ public record RestoreOptions(
 
     /// Refuses a new name that this table cannot have.
     public static void checkName(String old, String name) {
-        
+
         Optional<Outcome.Refused> refusal = RequestLimits.nameRefusal(name);
         if (refusal.isPresent()) throw new BackupException("%s", refusal.get().message());
         if (SavedSqlCatalog.isIn(old)

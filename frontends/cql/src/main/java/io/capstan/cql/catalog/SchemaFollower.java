@@ -1,10 +1,10 @@
 package io.capstan.cql.catalog;
+
 import io.capstan.serving.cluster.Cluster;
 
 import java.util.Objects;
 import java.util.ArrayList;
 import io.capstan.core.Bytes;
-import java.util.Collections;
 import io.capstan.core.request.Condition;
 import java.util.function.Consumer;
 import java.time.Duration;

@@ -1,4 +1,5 @@
 package io.capstan.dynamo.store;
+
 import io.capstan.serving.cluster.Cluster;
 
 import io.capstan.core.Bytes;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -104,7 +104,9 @@ public final class Catalog {
                         CatalogKeys.table(TableDefinition.storageName(name)))
                 .map(row ->
                         row.map(found ->
-                                TableEntryCodec.INSTANCE.read(new WireReader(found.value()))).filter(entry -> entry.policy().keepsPrefixes()));
+                                        TableEntryCodec.INSTANCE.read(
+                                                new WireReader(found.value())))
+                                .filter(entry -> entry.policy().keepsPrefixes()));
     }
 
     /// Shows the visitor the definitions with names after this one, in order, until it returns

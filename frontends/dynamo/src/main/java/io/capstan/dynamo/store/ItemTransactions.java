@@ -29,8 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +90,8 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     public Deferred<Ending> run(List<Part> parts, @Nullable Token token) {
         for (Part part : parts) part.table().require("A transaction");
         if (token == null) return attempt(parts, null, null, 1);
-        return catalog.ownTable(TOKENS, Cluster.ownTableOptions(4)).then(tokens -> attempt(parts, token, tokens, 1));
+        return catalog.ownTable(TOKENS, Cluster.ownTableOptions(4))
+                .then(tokens -> attempt(parts, token, tokens, 1));
     }
 
     private Deferred<Ending> attempt(

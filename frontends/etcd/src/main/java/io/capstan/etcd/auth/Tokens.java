@@ -17,7 +17,6 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.User;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -172,7 +171,11 @@ public final class Tokens {
 
     private static Bytes digest(String token) {
         try {
-            return Bytes.utf8(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(token).toArray())));
+            return Bytes.utf8(
+                    HexFormat.of()
+                            .formatHex(
+                                    MessageDigest.getInstance("SHA-256")
+                                            .digest(Bytes.utf8(token).toArray())));
         } catch (java.security.NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

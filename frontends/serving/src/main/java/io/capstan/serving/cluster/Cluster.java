@@ -48,7 +48,8 @@ public interface Cluster {
 
     /// Creates a table with the options of `capstan table create`, unless one has this name.
     /// Without `replicas` it gets as many as the cluster can hold, up to three. `ready` runs once
-    /// this node's [ClusterView] has the table. A gateway's tables need `partitioning=prefix`; if another kind has the name, that is refused.
+    /// this node's [ClusterView] has the table. A gateway's tables need `partitioning=prefix`; if
+    /// another kind has the name, that is refused.
     void ensureTable(
             String name,
             Map<String, String> options,
@@ -64,7 +65,8 @@ public interface Cluster {
         return options;
     }
 
-    /// Drops the table if its name still belongs to its id. One that is no gateway's counts as unknown.
+    /// Drops the table if its name still belongs to its id. One that is no gateway's counts as
+    /// unknown.
     void dropTable(TableEntry table, Consumer<Outcome> then);
 
     default void administer(

@@ -109,7 +109,9 @@ final class HostView implements ClusterView {
 
     @Override
     public List<TableEntry> tables(String prefix) {
-        return catalog.tables().stream().filter(table -> table.name().startsWith(prefix) && !TableCreation.isForeign(table)).toList();
+        return catalog.tables().stream()
+                .filter(table -> table.name().startsWith(prefix) && !TableCreation.isForeign(table))
+                .toList();
     }
 
     @Override

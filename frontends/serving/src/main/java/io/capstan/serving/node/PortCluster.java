@@ -85,7 +85,11 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
     @Override
     public void dropTable(TableEntry table, Consumer<Outcome> then) {
         if (TableCreation.isForeign(table))
-            loop.execute(() -> then.accept(new Outcome.Refused(ErrorCode.UNKNOWN_TABLE, "the gateway has no table " + table.name())));
+            loop.execute(() ->
+                    then.accept(
+                            new Outcome.Refused(
+                                    ErrorCode.UNKNOWN_TABLE,
+                                    "the gateway has no table " + table.name())));
         else administer(new AdminOperation.DropTableWithId(table.id(), table.name()), then);
     }
 

@@ -40,7 +40,8 @@ record TableCreation(
 
     /// Whether a user has created it under a name that gateways use.
     static boolean isForeign(TableEntry table) {
-        return !table.policy().keepsPrefixes() && GatewayTables.gatewayOf(table.name(), true).isPresent();
+        return !table.policy().keepsPrefixes()
+                && GatewayTables.gatewayOf(table.name(), true).isPresent();
     }
 
     void start() {
@@ -94,9 +95,15 @@ record TableCreation(
             failed.accept(outcome);
             return;
         }
-        TableEntry table = TableEntryCodec.INSTANCE.read(new WireReader(rows(done).getFirst().value()));
+        TableEntry table =
+                TableEntryCodec.INSTANCE.read(new WireReader(rows(done).getFirst().value()));
         if (isForeign(table))
-            failed.accept(new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, "the gateway needs the name " + name + ", which a key-value table has; restore a backup of that table under another name, and drop it"));
+            failed.accept(
+                    new Outcome.Refused(
+                            ErrorCode.IMPOSSIBLE_POLICY,
+                            "the gateway needs the name "
+                                    + name
+                                    + ", which a key-value table has; restore a backup of that table under another name, and drop it"));
         else poll(table.id(), cluster.monotonicNanos() + Cluster.DEADLINE.toNanos());
     }
 

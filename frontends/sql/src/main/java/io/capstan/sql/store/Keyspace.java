@@ -11,7 +11,12 @@ import io.capstan.core.shard.Partitioning;
 /// @param transactional whether transactions can use it
 /// @param conditional whether it supports compare-and-set
 /// @param isOfGateway whether it holds the rows of DynamoDB, CQL or etcd, which SQL does not show
-public record Keyspace(String name, boolean ordered, boolean transactional, boolean conditional, boolean isOfGateway) {
+public record Keyspace(
+        String name,
+        boolean ordered,
+        boolean transactional,
+        boolean conditional,
+        boolean isOfGateway) {
     public Keyspace(String name, boolean ordered, boolean transactional, boolean conditional) {
         this(name, ordered, transactional, conditional, false);
     }
@@ -21,6 +26,7 @@ public record Keyspace(String name, boolean ordered, boolean transactional, bool
                 name,
                 policy.partitioning() == Partitioning.RANGE,
                 policy.has(Trait.TRANSACTIONS),
-                policy.supportsConditions(), GatewayTables.gatewayOf(name, policy.keepsPrefixes()).isPresent());
+                policy.supportsConditions(),
+                GatewayTables.gatewayOf(name, policy.keepsPrefixes()).isPresent());
     }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sql.table;
 
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;

@@ -101,11 +101,26 @@ class GatewayClusterTest {
     void aGatewayNeitherAdoptsNorDropsAnotherTableOfItsName() {
         var creation = new AdminOperation.CreateTable("etcd.old", TablePolicy.DEFAULT);
         cluster.<Outcome>await(then -> requests(1).administer(creation, then));
-        Outcome adoption = cluster.<Outcome>await(then -> requests(1).ensureTable("etcd.old", Map.of("partitioning", "prefix"), _ -> {}, then));
+        Outcome adoption =
+                cluster.<Outcome>await(then ->
+                        requests(1)
+                                .ensureTable(
+                                        "etcd.old",
+                                        Map.of("partitioning", "prefix"),
+                                        _ -> {},
+                                        then));
         assertThat(adoption.toString()).contains("which a key-value table has");
         assertThat(cluster.gateways().node(1).view().tables("etcd")).isEmpty();
-        TableEntry old = cluster.world().node(1).host().knowledge().catalog().table("etcd.old").orElseThrow();
-        assertThat(cluster.<Outcome>await(then -> requests(1).dropTable(old, then))).isInstanceOf(Outcome.Refused.class);
+        TableEntry old =
+                cluster.world()
+                        .node(1)
+                        .host()
+                        .knowledge()
+                        .catalog()
+                        .table("etcd.old")
+                        .orElseThrow();
+        assertThat(cluster.<Outcome>await(then -> requests(1).dropTable(old, then)))
+                .isInstanceOf(Outcome.Refused.class);
     }
 
     @Test

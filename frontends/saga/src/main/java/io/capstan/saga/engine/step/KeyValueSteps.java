@@ -11,7 +11,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
@@ -69,14 +68,16 @@ final class KeyValueSteps {
             for (KeyOperation operation : operations) {
                 Bytes key = Bytes.utf8(values.text(operation.key()));
                 for (Privilege needed : privileges(operation)) {
-                    var grant =
-                            new Grant(needed, operation.table(), key);
+                    var grant = new Grant(needed, operation.table(), key);
                     if (!permissions.include(grant))
                         throw StepFailure.denied(Permissions.denial(owner, grant));
                 }
                 Table table = tables.computeIfAbsent(operation.table(), this::table);
                 if (table.entry().gateway().isPresent())
-                    throw StepFailure.denied("table " + operation.table() + " belongs to a gateway; use that gateway's clients");
+                    throw StepFailure.denied(
+                            "table "
+                                    + operation.table()
+                                    + " belongs to a gateway; use that gateway's clients");
                 work.apply(operation, table, key);
             }
             return new AttemptOutcome.Done(values.result());
