@@ -26,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +48,15 @@ public final class EtcdGateway implements Gateway.OverHttp {
     private final Keyspace keyspace;
     private final Tokens tokens;
     private final Methods methods;
+private final Pages pages;
     private final Set<Call> lasting = new LinkedHashSet<>();
     private boolean isChecking;
     private int checksWithoutLeader;
 
-    public EtcdGateway(GatewayNode node) {
+    public EtcdGateway(GatewayNode node, LongSupplier residentBytes) {
         this.node = node;
         keyspace = new Keyspace(node);
+pages = new Pages(keyspace, residentBytes);
         Accounts accounts = Accounts.of(node);
         tokens = new Tokens(node, accounts);
         methods = new Methods(keyspace, accounts, tokens);
@@ -81,7 +84,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
         if (method == null && isGrpc)
             new GrpcCall(exchange, 0)
                     .close(GrpcStatus.UNIMPLEMENTED, "unknown method " + exchange.path());
-        else if (method == null) new Pages(keyspace).serve(exchange);
+        else if (method == null) pages.serve(exchange);
         else if (!exchange.method().equals("POST")) Pages.refuseMethod(exchange);
         else new Opening<>(Call.of(exchange, method, keyspace), method).begin();
     }

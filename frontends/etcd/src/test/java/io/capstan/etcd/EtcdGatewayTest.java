@@ -1,8 +1,5 @@
 package io.capstan.etcd;
 
-import io.capstan.sim.fault.FaultKind;
-import io.capstan.sim.gateway.HttpCall;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -18,12 +15,15 @@ import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.message.Watch.WatchResponse;
 import io.capstan.serving.cluster.GatewayKind;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
+import io.capstan.sim.gateway.HttpCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -36,7 +36,7 @@ class EtcdGatewayTest {
             new GatewayCluster(
                     3,
                     GatewayKind.ETCD,
-                    EtcdGateway::new,
+                    node -> new EtcdGateway(node, () -> 0),
                     world ->
                             world.runShardProgramsWith(
                                     KeyspaceProgram.register(ShardPrograms.BUILT_IN)));
@@ -227,7 +227,14 @@ class EtcdGatewayTest {
     }
 
     @Test
-    void badRequestsGetEtcdsErrors() {
+void callsThatArriveTogetherEachGetTheirOwnAnswer() {
+ List<HttpCall> puts = LongStream.range(0, 200).mapToObj(i -> open(1, "/etcdserverpb.KV/Put", Kv.PutRequest.of(text("many/" + i), Bytes.EMPTY, i == 7 ? 404 : 0)).endRequest()).toList();
+ for (HttpCall put : puts) cluster.await(put);
+ assertThat(puts.get(7).field("grpc-message")).contains("etcdserver: requested lease not found");
+ assertThat(range("many/").kvs()).hasSize(199).allMatch(kv -> kv.modRevision() == Header.revisionOf(answer(puts.get(Integer.parseInt(kv.key().utf8().substring(5))), Header.Only.class).header()));
+}
+
+@Test void badRequestsGetEtcdsErrors() {
         assertThat(errorOfPut(Bytes.wrap(new byte[] {10, 9})))
                 .isEqualTo("13 grpc: error unmarshalling request: unexpected EOF");
         assertThat(

@@ -112,7 +112,7 @@ public final class NodeGateways implements AutoCloseable {
                 switch (kind) {
                     case DYNAMODB -> new DynamoGateway(node);
                     case CQL -> new CqlGateway(node);
-                    case ETCD -> new EtcdGateway(node);
+                    case ETCD -> new EtcdGateway(node, ResidentMemory::bytes);
                 });
     }
 

@@ -26,6 +26,7 @@ import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,9 @@ public final class Keyspace {
     private final GatewayNode node;
     private final List<Consumer<Status>> awaitingTable = new ArrayList<>();
     private final List<Runnable> replacementListeners = new ArrayList<>();
-    private @Nullable TableId table;
+    private final Batcher reads = new Batcher(this, Step.READING_BATCH);
+private final Batcher writes = new Batcher(this, Step.BATCH);
+private @Nullable TableId table;
     private @Nullable ShardDescriptor shard;
     private long seenRevision;
     private long seenIndex;
@@ -157,16 +160,17 @@ public final class Keyspace {
     }
 
     public void run(Call call, Step step, Bytes request, Consumer<Answer> then) {
-        run(
-                node.cluster(call.user()),
-                step,
-                request,
-                answer -> {
-                    if (answer.kind() == Answer.Kind.BUSY && !call.isClosed())
-                        run(call, step, request, then);
-                    else if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
-                });
-    }
+run(call, step, step.isShort(), request, then); }
+
+/// Repeats the step while the keyspace is busy. Steps of a user who has logged in go alone, because rate limits count requests.
+public void run(Call call, Step step, boolean isShort, Bytes request, Consumer<Answer> then) {
+Consumer<Answer> untilDone = answer -> {
+ if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
+ else if (!call.isClosed()) run(call, step, false, request, then);
+};
+if (isShort && request.length() <= Batcher.MAX_REQUEST_BYTES && call.user().equals(Users.ANYONE)) (step.writes() ? writes : reads).add(step, request, untilDone);
+else run(node.cluster(call.user()), step, request, untilDone);
+}
 
     /// A query is linearizable. A command may answer that it is busy.
     public void run(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {

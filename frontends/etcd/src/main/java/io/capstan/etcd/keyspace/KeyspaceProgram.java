@@ -29,29 +29,45 @@ public final class KeyspaceProgram implements ShardProgram {
     /// A longer range is read in pages.
     private static final int MAX_RANGE_BYTES = 3 << 20;
 
+    /// Once the answers of a batch are longer, its other steps must be sent again.
+    private static final int MAX_BATCH_BYTES = 512 << 10;
+
     public static ShardPrograms register(ShardPrograms programs) {
         return programs.with(KIND, new KeyspaceProgram());
     }
 
     @Override
     public Bytes run(Bytes arguments, ProgramRows rows) {
-        Step step = Step.of(arguments);
-        Bytes request = arguments.slice(1, arguments.length());
-        State state = State.read(rows);
-        if (step == Step.CHANGES
-                && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state))
-            return Bytes.EMPTY;
-        Answer answer;
-        try {
-            answer =
-                    step.writes()
-                            ? new Writes(rows, state).run(step, request)
-                            : read(step, request, rows, state);
-        } catch (StatusException e) {
-            answer = Answer.failed(e.status());
-        }
-        return new ProtobufWriter(24 + answer.body().length()).fields(answer).bytes();
-    }
+Step step = Step.of(arguments);
+Bytes request = arguments.slice(1, arguments.length());
+State state = State.read(rows);
+if (step == Step.CHANGES && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state)) return Bytes.EMPTY;
+boolean isBatch = step == Step.BATCH || step == Step.READING_BATCH;
+Answer answer = isBatch ? runAll(Protobuf.decode(Batch.class, request), rows, state) : runOne(arguments, rows, state);
+if (state.isChanged) state.write(rows);
+return new ProtobufWriter(24 + answer.body().length()).fields(answer).bytes();
+}
+
+private static Answer runAll(Batch batch, ProgramRows rows, State state) {
+ProtobufWriter answers = new ProtobufWriter(16 * batch.parts().size());
+Answer answer = new Answer(Kind.DONE, state.revision, Bytes.EMPTY);
+for (Bytes arguments : batch.parts()) {
+ if (answers.size() > MAX_BATCH_BYTES) answer = new Answer(Kind.BUSY, state.revision, Bytes.EMPTY);
+ if (answer.kind() != Kind.BUSY) answer = runOne(arguments, rows, state);
+ answers.message(1, answer);
+}
+return new Answer(Kind.DONE, state.revision, answers.bytes());
+}
+
+private static Answer runOne(Bytes arguments, ProgramRows rows, State state) {
+Step step = Step.of(arguments);
+Bytes request = arguments.slice(1, arguments.length());
+try {
+return step.writes() ? new Writes(rows, state).run(step, request) : read(step, request, rows, state);
+} catch (StatusException e) {
+return Answer.failed(e.status());
+}
+}
 
     private static boolean isEarly(Answer.ChangesRequest request, State state) {
         return request.waits() && request.from().revision() > state.revision;
@@ -82,7 +98,7 @@ public final class KeyspaceProgram implements ShardProgram {
                             leases.timeToLive(
                                     Protobuf.decode(Lease.TimeToLiveRequest.class, request));
                     case LEASES -> leases.list();
-                    case PUT,
+                    case BATCH, READING_BATCH, PUT,
                             DELETE,
                             TXN,
                             COMPACT,
@@ -106,6 +122,6 @@ public final class KeyspaceProgram implements ShardProgram {
         if (state.has(Cluster.AlarmType.CORRUPT)) throw EtcdError.CORRUPT.exception();
         if (request.revision() > 0) state.requireReadable(request.revision());
         Selection selection = operations.select(request, MAX_RANGE_BYTES);
-        return selection.bytes() > MAX_RANGE_BYTES ? null : selection.response(null);
+        return selection.exceeds(MAX_RANGE_BYTES) ? null : selection.response(null);
     }
 }

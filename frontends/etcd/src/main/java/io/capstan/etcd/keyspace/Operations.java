@@ -39,7 +39,7 @@ final class Operations {
         this.leases = leases;
     }
 
-    /// Stops early once it holds more than `maxBytes`.
+    /// Stops early once it [exceeds][Selection#exceeds] `maxBytes`, unless that is no limit.
     Selection select(RangeRequest request, long maxBytes) {
         Selection selection = new Selection(request);
         long revision = request.revision() > 0 ? request.revision() : history.latest();
@@ -50,7 +50,7 @@ final class Operations {
                     if (selection.counts(change.kv()))
                         selection.add(
                                 selection.needsValues() ? history.withValue(change) : change.kv());
-                    return selection.bytes() <= maxBytes;
+                    return maxBytes == Long.MAX_VALUE || !selection.exceeds(maxBytes);
                 });
         return selection;
     }

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Like etcd, it sorts only the first `limit + 1` keys if the request has a sort target but no
 /// order. Keys that are equal by the target stay in their order.
 public final class Selection {
-    private final RangeRequest request;
+    private static final int MAX_COUNT = 150_000;
+
+private final RangeRequest request;
     private final boolean isFiltered;
     private final List<KeyValue> kept = new ArrayList<>();
     private long count;
@@ -68,7 +70,10 @@ public final class Selection {
         return bytes;
     }
 
-    static long bytes(KeyValue kv) {
+    /// Whether it holds more than this, or has counted more than one run of the program should.
+boolean exceeds(long maxBytes) { return bytes > maxBytes || count > MAX_COUNT; }
+
+static long bytes(KeyValue kv) {
         return 56L + kv.key().length() + kv.value().length();
     }
 

@@ -64,7 +64,10 @@ public final class State {
     long migration;
     long migrationStep;
 
-    static State read(ProgramRows rows) {
+    /// Whether the run must write the row.
+boolean isChanged;
+
+static State read(ProgramRows rows) {
         State state = new State();
         rows.get(RowKeys.STATE).ifPresent(state::load);
         return state;

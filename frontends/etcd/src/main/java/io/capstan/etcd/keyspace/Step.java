@@ -16,6 +16,7 @@ public enum Step {
     TIME_TO_LIVE(6),
     LEASES(7),
     READING_TXN(8),
+    READING_BATCH(9),
     PUT(32),
     DELETE(33),
     TXN(34),
@@ -29,7 +30,8 @@ public enum Step {
     ALARM(41),
     IMPORT(42),
     /// Lets compaction remove the history before a revision.
-    RELEASE(43);
+    RELEASE(43),
+    BATCH(44);
 
     private static final List<Step> ALL = List.of(values());
 
@@ -43,12 +45,15 @@ public enum Step {
         return number >= PUT.number;
     }
 
-    /// The call for a request in protobuf.
+    /// Whether it may share a [Batch]. A range may if it names one key.
+public boolean isShort() { return this == PUT || this == TXN || this == RENEW || this == SUMMARY; }
+
+/// The call for a request in protobuf.
     public ProgramCall call(Bytes request) {
         return new ProgramCall(KeyspaceProgram.KIND, RowKeys.ALL, arguments(request));
     }
 
-    Bytes arguments(Bytes request) {
+    public Bytes arguments(Bytes request) {
         return new WireWriter(1 + request.length()).u8(number).raw(request).take();
     }
 

@@ -70,7 +70,7 @@ final class Writes {
             case RELEASE ->
                     release(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
             case ALARM -> alarm(Protobuf.decode(Cluster.AlarmRequest.class, request));
-            case RANGE, PAGE, CHANGES, SUMMARY, HASH, TIME_TO_LIVE, LEASES, READING_TXN, IMPORT ->
+            case BATCH, READING_BATCH, RANGE, PAGE, CHANGES, SUMMARY, HASH, TIME_TO_LIVE, LEASES, READING_TXN, IMPORT ->
                     throw new IllegalArgumentException(step + " is no command");
         };
     }
@@ -185,7 +185,7 @@ final class Writes {
                                 || alarm.alarm() == AlarmType.CORRUPT);
         if (raises) alarms.add(alarm);
         state.alarms = alarms;
-        state.write(rows);
+        state.isChanged = true;
         return done(
                 new Cluster.AlarmResponse(null, raises || wasRaised ? List.of(alarm) : List.of()));
     }
@@ -198,7 +198,7 @@ final class Writes {
     private Answer committed(Record response) {
         if (state.order > 0) {
             history.commit();
-            state.write(rows);
+            state.isChanged = true;
         }
         return done(response);
     }
@@ -208,7 +208,7 @@ final class Writes {
     }
 
     private Answer stored(Kind kind) {
-        state.write(rows);
+        state.isChanged = true;
         return new Answer(kind, state.revision, Bytes.EMPTY);
     }
 }

@@ -32,10 +32,7 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
     void range(Call call, RangeRequest request, Bytes encoded) {
         RequestChecks.range(request);
         access.require(call, Privilege.READ, request.keys());
-        read(
-                call,
-                Step.RANGE,
-                encoded,
+        read(call, Step.RANGE, request.keys().isSingle(), encoded,
                 request.serializable(),
                 call.then(answer -> {
                     if (answer.isDone()) {
@@ -59,10 +56,10 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
     }
 
     private void read(
-            Call call, Step step, Bytes request, boolean isSerializable, Consumer<Answer> then) {
+            Call call, Step step, boolean isShort, Bytes request, boolean isSerializable, Consumer<Answer> then) {
         if (isSerializable)
             keyspace.readNearby(keyspace.node().cluster(call.user()), step, request, then);
-        else keyspace.run(call, step, request, then);
+        else keyspace.run(call, step, isShort, request, then);
     }
 
     /// Reads the rest of a range in pages, all at one revision.
@@ -166,7 +163,7 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
                                     .allMatch(op ->
                                             op.request() instanceof RangeRequest range
                                                     && range.serializable());
-            read(call, Step.READING_TXN, encoded, isSerializable, call::reply);
+            read(call, Step.READING_TXN, false, encoded, isSerializable, call::reply);
         } else {
             RequestChecks.size(encoded);
             leases.authorize(

@@ -1,7 +1,5 @@
 package io.capstan.etcd.service;
 
-import io.capstan.serving.json.library.JsonText;
-
 import io.capstan.core.Bytes;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
@@ -9,11 +7,13 @@ import io.capstan.etcd.keyspace.Step;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.json.Json;
+import io.capstan.serving.json.library.JsonText;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The pages beside the API, which need no login: `/version`, `/health`, `/livez` and `/readyz`.
-public record Pages(Keyspace keyspace) {
+public record Pages(Keyspace keyspace, LongSupplier residentBytes) {
     private static final List<Header> JSON =
             List.of(new Header("content-type", "application/json"));
     private static final List<Header> TEXT =
@@ -61,7 +61,8 @@ public record Pages(Keyspace keyspace) {
                                                             exchange,
                                                             isHealthy ? 200 : 503,
                                                             isHealthy ? "ok" : "not ready")));
-            case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
+            case "/metrics" -> get(exchange, () -> metrics(exchange));
+case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
             default ->
                     text(
                             exchange,
@@ -83,7 +84,13 @@ public record Pages(Keyspace keyspace) {
         exchange.respond(status, TEXT, Bytes.utf8(line + "\n"));
     }
 
-    /// A probe does not create the table.
+    /// Only what `etcdctl check datascale` reads. The rest is on the admin port, behind its login.
+private void metrics(HttpExchange exchange) {
+ if (keyspace.node().users().isSecure()) text(exchange, 403, "the metrics of a secure node are on its admin port");
+ else text(exchange, 200, "# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes " + residentBytes.getAsLong());
+}
+
+/// A probe does not create the table.
     private void check(HttpExchange exchange, Consumer<Boolean> then) {
         Consumer<Answer> judge =
                 answer ->

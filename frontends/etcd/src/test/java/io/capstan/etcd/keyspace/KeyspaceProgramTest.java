@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceProgramTest {
@@ -129,7 +130,13 @@ class KeyspaceProgramTest {
     }
 
     @Test
-    void aRestoreRaisesTheRevisionAndEndsTheHistory() {
+void theStepsOfABatchSucceedOrFailAlone() {
+ List<Bytes> steps = LongStream.of(0, 9, 0).mapToObj(lease -> Step.PUT.arguments(Protobuf.encode(Kv.PutRequest.of(KEY, KEY, lease)))).toList();
+ assertThat(run(Step.BATCH, new Batch(steps)).as(Batch.class).parts()).extracting(each -> Protobuf.decode(Answer.class, each).revision()).containsExactly(2L, 0L, 3L);
+ assertThat(all(0)).containsExactly(new KeyValue(KEY, 2, 3, 2, KEY, 0));
+}
+
+@Test void aRestoreRaisesTheRevisionAndEndsTheHistory() {
         put("k", Bytes.utf8("saved"), 0);
         List<Row> backup = List.copyOf(shard.rows().values());
         long before = 0;
@@ -185,8 +192,8 @@ class KeyspaceProgramTest {
                                 .map(step -> step + step.arguments(Bytes.EMPTY).hex())
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(
-                        "RANGE01 PAGE02 CHANGES03 SUMMARY04 HASH05 TIME_TO_LIVE06 LEASES07 READING_TXN08 PUT20 DELETE21 TXN22"
-                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b");
+                        "RANGE01 PAGE02 CHANGES03 SUMMARY04 HASH05 TIME_TO_LIVE06 LEASES07 READING_TXN08 READING_BATCH09 PUT20 DELETE21 TXN22"
+                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b BATCH2c");
         assertThat(
                         shard.rows().values().stream()
                                 .map(row -> row.key().hex() + "=" + row.value().hex() + "\n")

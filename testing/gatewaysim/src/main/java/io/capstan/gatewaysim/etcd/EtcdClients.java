@@ -59,7 +59,7 @@ final class EtcdClients {
                 new GatewayNodes(
                         run.world(),
                         GatewayKind.ETCD,
-                        EtcdGateway::new,
+                        node -> new EtcdGateway(node, () -> 0),
                         random.stream("gateways"),
                         defect ->
                                 check(

@@ -1,0 +1,77 @@
+package io.capstan.etcd.call;
+
+import io.capstan.core.Bytes;
+import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.Batch;
+import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.ProtobufWriter;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.Cluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Sends the short steps that arrive in one turn of the loop as one [Batch]. They then share the
+/// way to the leader, the entry of the log, and the state's row. No step waits for another.
+final class Batcher {
+    /// A longer request goes alone.
+    static final int MAX_REQUEST_BYTES = 16 << 10;
+
+    /// A batch is sent as soon as it reaches either.
+    private static final int MAX_STEPS = 128;
+
+    private static final int MAX_BYTES = 256 << 10;
+
+    private record Waiting(Step step, Bytes request, Consumer<Answer> then) {}
+
+    private final Keyspace keyspace;
+    private final Step kind;
+    private List<Waiting> waiting = new ArrayList<>();
+    private int bytes;
+
+    Batcher(Keyspace keyspace, Step kind) {
+        this.keyspace = keyspace;
+        this.kind = kind;
+    }
+
+    void add(Step step, Bytes request, Consumer<Answer> then) {
+        if (waiting.isEmpty()) keyspace.node().loop().execute(this::send);
+        waiting.add(new Waiting(step, request, then));
+        bytes += request.length();
+        if (waiting.size() == MAX_STEPS || bytes >= MAX_BYTES) send();
+    }
+
+    private void send() {
+        List<Waiting> steps = waiting;
+        ProtobufWriter batch = new ProtobufWriter(steps.size() < 2 ? 0 : bytes + 8 * steps.size());
+        waiting = new ArrayList<>();
+        bytes = 0;
+        if (steps.size() < 2) {
+            steps.forEach(this::sendAlone);
+            return;
+        }
+        for (Waiting each : steps) batch.delimited(1, each.step.arguments(each.request));
+        keyspace.run(cluster(), kind, batch.bytes(), answer -> answered(steps, answer));
+    }
+
+    private void answered(List<Waiting> steps, Answer answer) {
+        if (answer.isDone()) {
+            List<Bytes> answers = answer.as(Batch.class).parts();
+            for (int i = 0; i < steps.size(); i++) steps.get(i).then.accept(Protobuf.decode(Answer.class, answers.get(i)));
+        } else if (answer.status().is(EtcdError.TRANSACTION_TOO_LARGE)) {
+            steps.forEach(this::sendAlone);
+        } else {
+            for (Waiting each : steps) each.then.accept(answer);
+        }
+    }
+
+    private void sendAlone(Waiting one) {
+        keyspace.run(cluster(), one.step, one.request, one.then);
+    }
+
+    private Cluster cluster() {
+        return keyspace.node().cluster(Users.ANYONE);
+    }
+}
