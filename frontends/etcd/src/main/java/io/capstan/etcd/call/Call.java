@@ -96,7 +96,7 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
 
     /// Begins a message with the header for this revision.
     public ProtobufWriter message(long revision, int moreBytes) {
-        return new ProtobufWriter(48 + moreBytes).message(1, keyspace.header(revision));
+        return new ProtobufWriter(48 + moreBytes).raw(keyspace.header(revision));
     }
 
     public void send(ProtobufWriter message) {

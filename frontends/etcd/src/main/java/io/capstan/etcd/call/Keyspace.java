@@ -60,6 +60,9 @@ private @Nullable TableId table;
     private @Nullable ShardDescriptor shard;
     private long seenRevision;
     private long seenIndex;
+private long term = 1;
+private Bytes header = Bytes.EMPTY;
+private long headerRevision;
 
     public Keyspace(GatewayNode node) {
         this.node = node;
@@ -145,15 +148,17 @@ private @Nullable TableId table;
         return seenIndex;
     }
 
-    public Header header(long revision) {
-        return new Header(
-                node.view().clusterId().value(), node.view().self().value(), revision, term());
-    }
+    /// The first field of an answer, encoded. Many answers in a row have the same.
+Bytes header(long revision) {
+if (header.isEmpty() || revision != headerRevision) {
+ headerRevision = revision;
+ header = new ProtobufWriter(40).message(1, new Header(node.view().clusterId().value(), node.view().self().value(), revision, term)).bytes();
+}
+return header;
+}
 
-    /// Clients take a term of 0 for an error.
-    public long term() {
-        return shard == null ? 1 : Math.max(1, node.view().term(shard.shard()));
-    }
+    /// The shard's term at its last answer to this node, and at least 1.
+public long term() { return term; }
 
     public void run(Call call, Step step, Record request, Consumer<Answer> then) {
         run(call, step, Protobuf.encode(request), then);
@@ -239,6 +244,8 @@ else run(node.cluster(call.user()), step, request, untilDone);
         Answer answer = Protobuf.decode(Answer.class, output);
         if (!asked.equals(table)) return answer;
         seenRevision = Math.max(seenRevision, answer.revision());
+long known = node.view().term(done.shard());
+if (known > term) { term = known; header = Bytes.EMPTY; }
         if (done.position().position() instanceof Position.LogIndex(long index))
             seenIndex = Math.max(seenIndex, index);
         return answer;
