@@ -86,7 +86,7 @@ users_and_roles() {
     ann_says 'permission denied' get us/ --prefix
     ann_says 'permission denied' put motto onward
     ann_says 'permission denied' get mottos
-    ann_says 'permission denied' watch eu/ --from-key
+    ann_says 'permission denied' watch eu/ fr/
     ann_says 'permission denied' user list
     ann_says 'permission denied' compaction 2
     ann_says '^held$' lock eu/berth echo held

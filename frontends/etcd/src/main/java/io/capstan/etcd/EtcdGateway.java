@@ -48,7 +48,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
     private final Keyspace keyspace;
     private final Tokens tokens;
     private final Methods methods;
-private final Pages pages;
+    private final Pages pages;
     private final Set<Call> lasting = new LinkedHashSet<>();
     private boolean isChecking;
     private int checksWithoutLeader;
@@ -56,7 +56,7 @@ private final Pages pages;
     public EtcdGateway(GatewayNode node, LongSupplier residentBytes) {
         this.node = node;
         keyspace = new Keyspace(node);
-pages = new Pages(keyspace, residentBytes);
+        pages = new Pages(keyspace, residentBytes);
         Accounts accounts = Accounts.of(node);
         tokens = new Tokens(node, accounts);
         methods = new Methods(keyspace, accounts, tokens);

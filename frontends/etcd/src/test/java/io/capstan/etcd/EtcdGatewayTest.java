@@ -227,14 +227,39 @@ class EtcdGatewayTest {
     }
 
     @Test
-void callsThatArriveTogetherEachGetTheirOwnAnswer() {
- List<HttpCall> puts = LongStream.range(0, 200).mapToObj(i -> open(1, "/etcdserverpb.KV/Put", Kv.PutRequest.of(text("many/" + i), Bytes.EMPTY, i == 7 ? 404 : 0)).endRequest()).toList();
- for (HttpCall put : puts) cluster.await(put);
- assertThat(puts.get(7).field("grpc-message")).contains("etcdserver: requested lease not found");
- assertThat(range("many/").kvs()).hasSize(199).allMatch(kv -> kv.modRevision() == Header.revisionOf(answer(puts.get(Integer.parseInt(kv.key().utf8().substring(5))), Header.Only.class).header()));
-}
+    void callsThatArriveTogetherEachGetTheirOwnAnswer() {
+        List<HttpCall> puts =
+                LongStream.range(0, 200)
+                        .mapToObj(i ->
+                                open(
+                                                1,
+                                                "/etcdserverpb.KV/Put",
+                                                Kv.PutRequest.of(
+                                                        text("many/" + i),
+                                                        Bytes.EMPTY,
+                                                        i == 7 ? 404 : 0))
+                                        .endRequest())
+                        .toList();
+        for (HttpCall put : puts) cluster.await(put);
+        assertThat(puts.get(7).field("grpc-message"))
+                .contains("etcdserver: requested lease not found");
+        assertThat(range("many/").kvs())
+                .hasSize(199)
+                .allMatch(kv ->
+                        kv.modRevision()
+                                == Header.revisionOf(
+                                        answer(
+                                                        puts.get(
+                                                                Integer.parseInt(
+                                                                        kv.key()
+                                                                                .utf8()
+                                                                                .substring(5))),
+                                                        Header.Only.class)
+                                                .header()));
+    }
 
-@Test void badRequestsGetEtcdsErrors() {
+    @Test
+    void badRequestsGetEtcdsErrors() {
         assertThat(errorOfPut(Bytes.wrap(new byte[] {10, 9})))
                 .isEqualTo("13 grpc: error unmarshalling request: unexpected EOF");
         assertThat(

@@ -59,7 +59,8 @@ final class Batcher {
     private void answered(List<Waiting> steps, Answer answer) {
         if (answer.isDone()) {
             List<Bytes> answers = answer.as(Batch.class).parts();
-            for (int i = 0; i < steps.size(); i++) steps.get(i).then.accept(Protobuf.decode(Answer.class, answers.get(i)));
+            for (int i = 0; i < steps.size(); i++)
+                steps.get(i).then.accept(Protobuf.decode(Answer.class, answers.get(i)));
         } else if (answer.status().is(EtcdError.TRANSACTION_TOO_LARGE)) {
             steps.forEach(this::sendAlone);
         } else {

@@ -24,6 +24,7 @@ import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.etcd.message.Status;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
@@ -55,14 +56,14 @@ public final class Keyspace {
     private final List<Consumer<Status>> awaitingTable = new ArrayList<>();
     private final List<Runnable> replacementListeners = new ArrayList<>();
     private final Batcher reads = new Batcher(this, Step.READING_BATCH);
-private final Batcher writes = new Batcher(this, Step.BATCH);
-private @Nullable TableId table;
+    private final Batcher writes = new Batcher(this, Step.BATCH);
+    private @Nullable TableId table;
     private @Nullable ShardDescriptor shard;
     private long seenRevision;
     private long seenIndex;
-private long term = 1;
-private Bytes header = Bytes.EMPTY;
-private long headerRevision;
+    private long term = 1;
+    private Bytes header = Bytes.EMPTY;
+    private long headerRevision;
 
     public Keyspace(GatewayNode node) {
         this.node = node;
@@ -149,33 +150,50 @@ private long headerRevision;
     }
 
     /// The first field of an answer, encoded. Many answers in a row have the same.
-Bytes header(long revision) {
-if (header.isEmpty() || revision != headerRevision) {
- headerRevision = revision;
- header = new ProtobufWriter(40).message(1, new Header(node.view().clusterId().value(), node.view().self().value(), revision, term)).bytes();
-}
-return header;
-}
+    Bytes header(long revision) {
+        if (header.isEmpty() || revision != headerRevision) {
+            headerRevision = revision;
+            header =
+                    new ProtobufWriter(40)
+                            .message(
+                                    1,
+                                    new Header(
+                                            node.view().clusterId().value(),
+                                            node.view().self().value(),
+                                            revision,
+                                            term))
+                            .bytes();
+        }
+        return header;
+    }
 
     /// The shard's term at its last answer to this node, and at least 1.
-public long term() { return term; }
+    public long term() {
+        return term;
+    }
 
     public void run(Call call, Step step, Record request, Consumer<Answer> then) {
         run(call, step, Protobuf.encode(request), then);
     }
 
     public void run(Call call, Step step, Bytes request, Consumer<Answer> then) {
-run(call, step, step.isShort(), request, then); }
+        run(call, step, step.isShort(), request, then);
+    }
 
-/// Repeats the step while the keyspace is busy. Steps of a user who has logged in go alone, because rate limits count requests.
-public void run(Call call, Step step, boolean isShort, Bytes request, Consumer<Answer> then) {
-Consumer<Answer> untilDone = answer -> {
- if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
- else if (!call.isClosed()) run(call, step, false, request, then);
-};
-if (isShort && request.length() <= Batcher.MAX_REQUEST_BYTES && call.user().equals(Users.ANYONE)) (step.writes() ? writes : reads).add(step, request, untilDone);
-else run(node.cluster(call.user()), step, request, untilDone);
-}
+    /// Repeats the step while the keyspace is busy. Steps of a user who has logged in go alone,
+    /// because rate limits count requests.
+    public void run(Call call, Step step, boolean isShort, Bytes request, Consumer<Answer> then) {
+        Consumer<Answer> untilDone =
+                answer -> {
+                    if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
+                    else if (!call.isClosed()) run(call, step, false, request, then);
+                };
+        if (isShort
+                && request.length() <= Batcher.MAX_REQUEST_BYTES
+                && call.user().equals(Users.ANYONE))
+            (step.writes() ? writes : reads).add(step, request, untilDone);
+        else run(node.cluster(call.user()), step, request, untilDone);
+    }
 
     /// A query is linearizable. A command may answer that it is busy.
     public void run(Cluster cluster, Step step, Bytes request, Consumer<Answer> then) {
@@ -244,8 +262,11 @@ else run(node.cluster(call.user()), step, request, untilDone);
         Answer answer = Protobuf.decode(Answer.class, output);
         if (!asked.equals(table)) return answer;
         seenRevision = Math.max(seenRevision, answer.revision());
-long known = node.view().term(done.shard());
-if (known > term) { term = known; header = Bytes.EMPTY; }
+        long known = node.view().term(done.shard());
+        if (known > term) {
+            term = known;
+            header = Bytes.EMPTY;
+        }
         if (done.position().position() instanceof Position.LogIndex(long index))
             seenIndex = Math.max(seenIndex, index);
         return answer;

@@ -38,36 +38,44 @@ public final class KeyspaceProgram implements ShardProgram {
 
     @Override
     public Bytes run(Bytes arguments, ProgramRows rows) {
-Step step = Step.of(arguments);
-Bytes request = arguments.slice(1, arguments.length());
-State state = State.read(rows);
-if (step == Step.CHANGES && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state)) return Bytes.EMPTY;
-boolean isBatch = step == Step.BATCH || step == Step.READING_BATCH;
-Answer answer = isBatch ? runAll(Protobuf.decode(Batch.class, request), rows, state) : runOne(arguments, rows, state);
-if (state.isChanged) state.write(rows);
-return new ProtobufWriter(24 + answer.body().length()).fields(answer).bytes();
-}
+        Step step = Step.of(arguments);
+        Bytes request = arguments.slice(1, arguments.length());
+        State state = State.read(rows);
+        if (step == Step.CHANGES
+                && isEarly(Protobuf.decode(Answer.ChangesRequest.class, request), state))
+            return Bytes.EMPTY;
+        boolean isBatch = step == Step.BATCH || step == Step.READING_BATCH;
+        Answer answer =
+                isBatch
+                        ? runAll(Protobuf.decode(Batch.class, request), rows, state)
+                        : runOne(arguments, rows, state);
+        if (state.isChanged) state.write(rows);
+        return new ProtobufWriter(24 + answer.body().length()).fields(answer).bytes();
+    }
 
-private static Answer runAll(Batch batch, ProgramRows rows, State state) {
-ProtobufWriter answers = new ProtobufWriter(16 * batch.parts().size());
-Answer answer = new Answer(Kind.DONE, state.revision, Bytes.EMPTY);
-for (Bytes arguments : batch.parts()) {
- if (answers.size() > MAX_BATCH_BYTES) answer = new Answer(Kind.BUSY, state.revision, Bytes.EMPTY);
- if (answer.kind() != Kind.BUSY) answer = runOne(arguments, rows, state);
- answers.message(1, answer);
-}
-return new Answer(Kind.DONE, state.revision, answers.bytes());
-}
+    private static Answer runAll(Batch batch, ProgramRows rows, State state) {
+        ProtobufWriter answers = new ProtobufWriter(16 * batch.parts().size());
+        Answer answer = new Answer(Kind.DONE, state.revision, Bytes.EMPTY);
+        for (Bytes arguments : batch.parts()) {
+            if (answers.size() > MAX_BATCH_BYTES)
+                answer = new Answer(Kind.BUSY, state.revision, Bytes.EMPTY);
+            if (answer.kind() != Kind.BUSY) answer = runOne(arguments, rows, state);
+            answers.message(1, answer);
+        }
+        return new Answer(Kind.DONE, state.revision, answers.bytes());
+    }
 
-private static Answer runOne(Bytes arguments, ProgramRows rows, State state) {
-Step step = Step.of(arguments);
-Bytes request = arguments.slice(1, arguments.length());
-try {
-return step.writes() ? new Writes(rows, state).run(step, request) : read(step, request, rows, state);
-} catch (StatusException e) {
-return Answer.failed(e.status());
-}
-}
+    private static Answer runOne(Bytes arguments, ProgramRows rows, State state) {
+        Step step = Step.of(arguments);
+        Bytes request = arguments.slice(1, arguments.length());
+        try {
+            return step.writes()
+                    ? new Writes(rows, state).run(step, request)
+                    : read(step, request, rows, state);
+        } catch (StatusException e) {
+            return Answer.failed(e.status());
+        }
+    }
 
     private static boolean isEarly(Answer.ChangesRequest request, State state) {
         return request.waits() && request.from().revision() > state.revision;
@@ -98,7 +106,9 @@ return Answer.failed(e.status());
                             leases.timeToLive(
                                     Protobuf.decode(Lease.TimeToLiveRequest.class, request));
                     case LEASES -> leases.list();
-                    case BATCH, READING_BATCH, PUT,
+                    case BATCH,
+                            READING_BATCH,
+                            PUT,
                             DELETE,
                             TXN,
                             COMPACT,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Selection {
     private static final int MAX_COUNT = 150_000;
 
-private final RangeRequest request;
+    private final RangeRequest request;
     private final boolean isFiltered;
     private final List<KeyValue> kept = new ArrayList<>();
     private long count;
@@ -71,9 +71,11 @@ private final RangeRequest request;
     }
 
     /// Whether it holds more than this, or has counted more than one run of the program should.
-boolean exceeds(long maxBytes) { return bytes > maxBytes || count > MAX_COUNT; }
+    boolean exceeds(long maxBytes) {
+        return bytes > maxBytes || count > MAX_COUNT;
+    }
 
-static long bytes(KeyValue kv) {
+    static long bytes(KeyValue kv) {
         return 56L + kv.key().length() + kv.value().length();
     }
 

@@ -65,9 +65,9 @@ public final class State {
     long migrationStep;
 
     /// Whether the run must write the row.
-boolean isChanged;
+    boolean isChanged;
 
-static State read(ProgramRows rows) {
+    static State read(ProgramRows rows) {
         State state = new State();
         rows.get(RowKeys.STATE).ifPresent(state::load);
         return state;

@@ -46,9 +46,11 @@ public enum Step {
     }
 
     /// Whether it may share a [Batch]. A range may if it names one key.
-public boolean isShort() { return this == PUT || this == TXN || this == RENEW || this == SUMMARY; }
+    public boolean isShort() {
+        return this == PUT || this == TXN || this == RENEW || this == SUMMARY;
+    }
 
-/// The call for a request in protobuf.
+    /// The call for a request in protobuf.
     public ProgramCall call(Bytes request) {
         return new ProgramCall(KeyspaceProgram.KIND, RowKeys.ALL, arguments(request));
     }

@@ -70,7 +70,17 @@ final class Writes {
             case RELEASE ->
                     release(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
             case ALARM -> alarm(Protobuf.decode(Cluster.AlarmRequest.class, request));
-            case BATCH, READING_BATCH, RANGE, PAGE, CHANGES, SUMMARY, HASH, TIME_TO_LIVE, LEASES, READING_TXN, IMPORT ->
+            case BATCH,
+                    READING_BATCH,
+                    RANGE,
+                    PAGE,
+                    CHANGES,
+                    SUMMARY,
+                    HASH,
+                    TIME_TO_LIVE,
+                    LEASES,
+                    READING_TXN,
+                    IMPORT ->
                     throw new IllegalArgumentException(step + " is no command");
         };
     }

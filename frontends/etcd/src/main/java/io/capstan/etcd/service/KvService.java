@@ -32,7 +32,11 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
     void range(Call call, RangeRequest request, Bytes encoded) {
         RequestChecks.range(request);
         access.require(call, Privilege.READ, request.keys());
-        read(call, Step.RANGE, request.keys().isSingle(), encoded,
+        read(
+                call,
+                Step.RANGE,
+                request.keys().isSingle(),
+                encoded,
                 request.serializable(),
                 call.then(answer -> {
                     if (answer.isDone()) {
@@ -56,7 +60,12 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
     }
 
     private void read(
-            Call call, Step step, boolean isShort, Bytes request, boolean isSerializable, Consumer<Answer> then) {
+            Call call,
+            Step step,
+            boolean isShort,
+            Bytes request,
+            boolean isSerializable,
+            Consumer<Answer> then) {
         if (isSerializable)
             keyspace.readNearby(keyspace.node().cluster(call.user()), step, request, then);
         else keyspace.run(call, step, isShort, request, then);

@@ -62,7 +62,7 @@ public record Pages(Keyspace keyspace, LongSupplier residentBytes) {
                                                             isHealthy ? 200 : 503,
                                                             isHealthy ? "ok" : "not ready")));
             case "/metrics" -> get(exchange, () -> metrics(exchange));
-case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
+            case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
             default ->
                     text(
                             exchange,
@@ -85,12 +85,18 @@ case "/livez" -> get(exchange, () -> text(exchange, 200, "ok"));
     }
 
     /// Only what `etcdctl check datascale` reads. The rest is on the admin port, behind its login.
-private void metrics(HttpExchange exchange) {
- if (keyspace.node().users().isSecure()) text(exchange, 403, "the metrics of a secure node are on its admin port");
- else text(exchange, 200, "# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes " + residentBytes.getAsLong());
-}
+    private void metrics(HttpExchange exchange) {
+        if (keyspace.node().users().isSecure())
+            text(exchange, 403, "the metrics of a secure node are on its admin port");
+        else
+            text(
+                    exchange,
+                    200,
+                    "# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes "
+                            + residentBytes.getAsLong());
+    }
 
-/// A probe does not create the table.
+    /// A probe does not create the table.
     private void check(HttpExchange exchange, Consumer<Boolean> then) {
         Consumer<Answer> judge =
                 answer ->

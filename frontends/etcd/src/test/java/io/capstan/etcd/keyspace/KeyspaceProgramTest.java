@@ -130,13 +130,21 @@ class KeyspaceProgramTest {
     }
 
     @Test
-void theStepsOfABatchSucceedOrFailAlone() {
- List<Bytes> steps = LongStream.of(0, 9, 0).mapToObj(lease -> Step.PUT.arguments(Protobuf.encode(Kv.PutRequest.of(KEY, KEY, lease)))).toList();
- assertThat(run(Step.BATCH, new Batch(steps)).as(Batch.class).parts()).extracting(each -> Protobuf.decode(Answer.class, each).revision()).containsExactly(2L, 0L, 3L);
- assertThat(all(0)).containsExactly(new KeyValue(KEY, 2, 3, 2, KEY, 0));
-}
+    void theStepsOfABatchSucceedOrFailAlone() {
+        List<Bytes> steps =
+                LongStream.of(0, 9, 0)
+                        .mapToObj(lease ->
+                                Step.PUT.arguments(
+                                        Protobuf.encode(Kv.PutRequest.of(KEY, KEY, lease))))
+                        .toList();
+        assertThat(run(Step.BATCH, new Batch(steps)).as(Batch.class).parts())
+                .extracting(each -> Protobuf.decode(Answer.class, each).revision())
+                .containsExactly(2L, 0L, 3L);
+        assertThat(all(0)).containsExactly(new KeyValue(KEY, 2, 3, 2, KEY, 0));
+    }
 
-@Test void aRestoreRaisesTheRevisionAndEndsTheHistory() {
+    @Test
+    void aRestoreRaisesTheRevisionAndEndsTheHistory() {
         put("k", Bytes.utf8("saved"), 0);
         List<Row> backup = List.copyOf(shard.rows().values());
         long before = 0;
