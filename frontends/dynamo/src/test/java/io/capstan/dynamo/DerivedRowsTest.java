@@ -3,6 +3,9 @@ package io.capstan.dynamo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.dynamo.request.Input;
+import io.capstan.dynamo.store.Catalog;
+import io.capstan.dynamo.store.ItemCounts;
+import io.capstan.serving.json.Json;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -135,6 +138,24 @@ class DerivedRowsTest {
         dynamo.place = 1;
         dynamo.call("PutItem", "{'TableName':'items','Item':{'g':{'N':'1'}}}");
         assertThat(dynamo.all("Scan", "'TableName':'items'")).hasSize(1);
+    }
+
+    @Test
+    void itemsAreCountedOnceTheLastCountIsOld() {
+        dynamo.create("items", "," + G, ",'GlobalSecondaryIndexes':[" + BY_G + "]");
+        dynamo.put("items", "a", 1, "");
+        dynamo.put("items", "b", 1, ",'g':{'N':'1'}");
+        Json.Obj longAgo = new Json.Obj().put("Millis", -Duration.ofDays(1).toMillis());
+        new Catalog(dynamo.cluster.gateways().node(1))
+                .change(
+                        "items",
+                        found ->
+                                found.map(table -> table.withSetting(ItemCounts.SETTING, longAgo)));
+        dynamo.cluster.runFor(Duration.ofSeconds(3));
+        assertThat(List.of(table().number("ItemCount", 0), table().number("TableSizeBytes", 0)))
+                .containsExactly(2L, 13L);
+        assertThat(table().structures("GlobalSecondaryIndexes").getFirst().number("ItemCount", 0))
+                .isEqualTo(1);
     }
 
     private Input table() {

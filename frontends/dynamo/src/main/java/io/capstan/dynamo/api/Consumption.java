@@ -9,6 +9,7 @@ import io.capstan.serving.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +25,13 @@ final class Consumption {
 
     private final String detail;
     private final boolean wantsCollections;
+    private final @Nullable String tableAsNamed;
     private final Map<String, Use> uses = new LinkedHashMap<>();
     private @Nullable String transactionalMember;
 
     Consumption(Input request) {
         detail = request.text("ReturnConsumedCapacity", "NONE");
+        tableAsNamed = request.get("TableName") instanceof Json.Str(String name) ? name : null;
         wantsCollections =
                 request.get("ReturnItemCollectionMetrics") instanceof Json.Str(String metrics)
                         && metrics.equals("SIZE");
@@ -93,7 +96,14 @@ final class Consumption {
 
     private Json capacity(Use use) {
         double total = use.units().values().stream().mapToDouble(Double::doubleValue).sum();
-        Json.Obj capacity = units(new Json.Obj().put("TableName", use.table().name()), total);
+        Json.Obj capacity =
+                units(
+                        new Json.Obj()
+                                .put(
+                                        "TableName",
+                                        Objects.requireNonNullElse(
+                                                tableAsNamed, use.table().name())),
+                        total);
         if (!detail.equals("INDEXES")) return capacity;
         capacity.put("Table", units(new Json.Obj(), use.units().getOrDefault(0, 0.0)));
         use.units()
