@@ -49,6 +49,7 @@ public final class SchemaFollower {
     private Schema schema;
     private boolean announcing;
     private boolean stopped;
+    private boolean awaitsTable;
 
     /// Counts the snapshots, so that an answer that another has overtaken is not taken for a newer
     /// one.
@@ -62,6 +63,9 @@ public final class SchemaFollower {
     }
 
     public void start() {
+        node.view().onChange(() -> {
+            if (awaitsTable) follow();
+        });
         follow();
     }
 
@@ -123,8 +127,11 @@ public final class SchemaFollower {
         withTable(table -> node.cluster().write(table.id(), conditions, mutations, then), then);
     }
 
+    /// The first statement on the schema creates its table, so that a new cluster has none in the way of a restore.
     private void follow() {
-        if (!stopped)
+        awaitsTable = node.view().table(SchemaRows.TABLE).isEmpty();
+        if (awaitsTable && !snapshot.equals(SchemaRows.empty())) install(SchemaRows.empty());
+        if (!stopped && !awaitsTable)
             read(WAIT_MILLIS, this::follow, _ -> node.loop().schedule(RETRY_DELAY, this::follow));
     }
 
@@ -195,8 +202,7 @@ public final class SchemaFollower {
 
     private void announce() {
         long version = schema.version();
-        if (announcing
-                || announcedBy(node.view().self()) == version
+        if (announcing || awaitsTable || announcedBy(node.view().self()) == version
                 || writes.keySet().stream().anyMatch(other -> other != version)) return;
         announcing = true;
         Bytes key = SchemaRows.NODE.concat(Bytes.ofLong(node.view().self().value()));
