@@ -63,9 +63,10 @@ public final class SchemaFollower {
     }
 
     public void start() {
-        node.view().onChange(() -> {
-            if (awaitsTable) follow();
-        });
+        node.view()
+                .onChange(() -> {
+                    if (awaitsTable) follow();
+                });
         follow();
     }
 
@@ -127,7 +128,8 @@ public final class SchemaFollower {
         withTable(table -> node.cluster().write(table.id(), conditions, mutations, then), then);
     }
 
-    /// The first statement on the schema creates its table, so that a new cluster has none in the way of a restore.
+    /// The first statement on the schema creates its table, so that a new cluster has none in the
+    /// way of a restore.
     private void follow() {
         awaitsTable = node.view().table(SchemaRows.TABLE).isEmpty();
         if (awaitsTable && !snapshot.equals(SchemaRows.empty())) install(SchemaRows.empty());
@@ -202,7 +204,9 @@ public final class SchemaFollower {
 
     private void announce() {
         long version = schema.version();
-        if (announcing || awaitsTable || announcedBy(node.view().self()) == version
+        if (announcing
+                || awaitsTable
+                || announcedBy(node.view().self()) == version
                 || writes.keySet().stream().anyMatch(other -> other != version)) return;
         announcing = true;
         Bytes key = SchemaRows.NODE.concat(Bytes.ofLong(node.view().self().value()));

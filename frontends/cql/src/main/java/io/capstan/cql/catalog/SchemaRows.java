@@ -47,7 +47,9 @@ public final class SchemaRows {
     }
 
     /// What the program reads from a table without rows.
-    static Snapshot empty() { return Snapshot.decode(FIRST_STAMP.concat(Bytes.wrap(new byte[3]))); }
+    static Snapshot empty() {
+        return Snapshot.decode(FIRST_STAMP.concat(Bytes.wrap(new byte[3])));
+    }
 
     private SchemaRows() {}
 
