@@ -30,8 +30,9 @@ said "Capstan to Capstan, in one transaction"
 
 # The rows of a table arrive before those that they refer to, and would fire its triggers.
 pg_dump --schema-only "$here/imported" | load "$here/filled"
+run "$here/filled" <<<'ALTER TABLE orders DROP CONSTRAINT small' # it is NOT VALID, and older rows break it
 pg_restore --exit-on-error --data-only --disable-triggers -d "$here/filled" "$work/archive"
-same_dumps "$there/reference" "$here/filled" --data-only
+same_dumps "$here/imported" "$here/filled" --data-only
 said "only the rows, with --disable-triggers"
 
 grep -v "^CREATE ROLE" "$work/source.sql" | load "$here/native" # the roles are there already
