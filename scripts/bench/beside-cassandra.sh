@@ -53,6 +53,12 @@ finish() {
 }
 trap finish EXIT
 
+launch_node() { # N; its port for CQL is that of the place 100 + N
+    native[100 + $1]=$(free_port)
+    local options=(--cql "127.0.0.1:${native[100 + $1]}")
+    launch_node_at "$1" "127.0.0.1:${native[$1]}" "$servers"
+}
+
 jars() { # FOLDER ARTIFACT:VERSION...: these, and all that they need
     local folder=$work/$1 each
     shift
@@ -104,7 +110,7 @@ cql_cell() { # OP REPLIES SYSTEM
 
 load_cql() { # SYSTEM write|read LEVEL SECONDS
     local addresses=127.0.0.1:9042,127.0.0.2:9042,127.0.0.3:9042
-    [ "$1" = cassandra ] || addresses=$(sed -n 's/^ready .* cql=\([^ ]*\).*/\1/p' "$work"/n?.out | paste -sd,)
+    [ "$1" = cassandra ] || addresses=127.0.0.1:${native[101]},127.0.0.1:${native[102]},127.0.0.1:${native[103]}
     timeout 180 "$JDK25/bin/java" -Xmx1g -cp "$work/driver/*" "$runner/CqlLoad.java" \
         "$addresses" "$2" "$3" "$in_flight" "$4" 256 "$keys" 2>/dev/null | grep ops/s
 }
@@ -113,7 +119,7 @@ told() { # NAME LINE
     sed -nE "s#.* $1=([0-9.]+).*#\1#p" <<<"$2"
 }
 
-CAPSTAN_JAVA_OPTS="-Xms1g -Xmx1g" begin_cluster --cql 127.0.0.1:0
+CAPSTAN_JAVA_OPTS="-Xms1g -Xmx1g" begin_cluster
 begin_cassandra
 if [ "$through" = native ]; then
     "$capstan" table create bench --replication quorum --conflict lww --server "$servers" >&2

@@ -50,6 +50,7 @@ programs      2   20 paxos --ops 300 --reshard --workload programs
 programs      2   20 primary_backup --ops 300 --reshard --workload programs --policy ack=sync
 dynamodb      2  300 raft --ops 150 --reshard --workload dynamodb
 etcd          2  300 raft --ops 150 --workload etcd
+cql           2  300 raft --ops 150 --workload cql
 copy          2   25 raft --ops 150 --workload copy
 regions       3   30 raft --ops 300 --workload regions
 overload      2   25 raft --ops 200 --workload overload
@@ -114,6 +115,7 @@ paxos         /replication/paxos/ /replication/log/
 primary       /replication/primarybackup/ /node/control/epoch/
 multi-primary /replication/multiprimary/ /replication/merge/
 crdt          /core/crdt/ /replication/merge/
+cql           /core/cell/ /cql/store/ /gatewaysim/cql/ /replication/merge/
 pbft          /replication/pbft/ /node/keys/ /core/attest/ /sim/byzantine/
 sagas         frontends/saga/ /client/saga/ /sqlsim/saga/
 transactions  /transaction/

@@ -1,5 +1,6 @@
 package io.capstan.gatewaysim;
 
+import io.capstan.gatewaysim.cql.CqlPlan;
 import io.capstan.gatewaysim.dynamo.DynamoPlan;
 import io.capstan.gatewaysim.etcd.EtcdPlan;
 import io.capstan.sim.swarm.WorkloadPlan;
@@ -12,6 +13,7 @@ public final class GatewayWorkloads {
     public static Optional<WorkloadPlan> named(String workload) {
         if (workload.equals(DynamoPlan.NAME)) return Optional.of(new DynamoPlan());
         if (workload.equals(EtcdPlan.NAME)) return Optional.of(new EtcdPlan());
-        return Optional.empty();
+        if (workload.equals(CqlPlan.NAME)) return Optional.of(new CqlPlan());
+return Optional.empty();
     }
 }

@@ -97,7 +97,7 @@ final class SimOptions {
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
-                            + " 'programs' for shard programs; 'dynamodb' and 'etcd' for gateways;"
+                            + " 'programs' for shard programs; 'dynamodb', 'cql' and 'etcd' for gateways;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"

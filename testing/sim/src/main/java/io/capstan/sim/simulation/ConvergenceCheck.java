@@ -141,7 +141,13 @@ final class ConvergenceCheck {
         return rows;
     }
 
-    private Map<Member, ShardStore> stores() {
+    /// Rows of cells are compared as they are read, with the deletions of their heads applied.
+private ShardStore withRule(ShardStore store, SimNode node) {
+node.host().knowledge().catalog().table(shard.table()).flatMap(table -> table.policy().quorum()).ifPresent(policy -> store.useConflictRule(policy.conflict()));
+return store;
+}
+
+private Map<Member, ShardStore> stores() {
         Map<Member, ShardStore> stores = new TreeMap<>();
         for (SimNode node : world.nodes()) {
             if (node.status().isEmpty()) continue;
@@ -152,7 +158,7 @@ final class ConvergenceCheck {
                                     shard.shard(),
                                     member.replica(),
                                     new RowCache(0))
-                            .ifPresent(store -> stores.put(member, store));
+                            .ifPresent(store -> stores.put(member, withRule(store, node)));
         }
         return stores;
     }

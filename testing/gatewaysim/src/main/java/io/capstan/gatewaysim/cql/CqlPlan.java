@@ -1,0 +1,46 @@
+package io.capstan.gatewaysim.cql;
+
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.trace.CoverageMark;
+import io.capstan.cql.CqlGateway;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.swarm.SimulationConfig;
+import io.capstan.sim.swarm.TableSpec;
+import io.capstan.sim.workload.ClientLoad;
+import java.util.List;
+
+/// The workload `cql` ([CqlLoad]).
+public record CqlPlan() implements ExternalWorkload {
+    public static final String NAME = "cql";
+
+    /// What a campaign must have seen.
+    enum Mark implements CoverageMark {
+        UNAVAILABLE,
+        OUTCOME_UNKNOWN,
+        CONDITION_HELD,
+        CONDITION_FAILED,
+        UNKNOWN_BATCH_COMPLETED
+    }
+
+    /// The gateway creates its tables itself; this one only gives faults a pattern for theirs.
+    @Override
+    public List<TableSpec> tables(SimulationConfig drawn) {
+        return List.of(new TableSpec("other", 1, drawn.tables().getFirst().policy().replicas()));
+    }
+
+    @Override
+    public List<CoverageMark> marks() {
+        return List.of(Mark.values());
+    }
+
+    @Override
+    public ClientLoad newLoad(Run run) {
+        run.world().runShardProgramsWith(CqlGateway.register(ShardPrograms.BUILT_IN));
+return new CqlLoad(run);
+    }
+
+    @Override
+    public String toString() {
+        return "--workload " + NAME;
+    }
+}
