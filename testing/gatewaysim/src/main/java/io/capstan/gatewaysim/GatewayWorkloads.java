@@ -14,6 +14,6 @@ public final class GatewayWorkloads {
         if (workload.equals(DynamoPlan.NAME)) return Optional.of(new DynamoPlan());
         if (workload.equals(EtcdPlan.NAME)) return Optional.of(new EtcdPlan());
         if (workload.equals(CqlPlan.NAME)) return Optional.of(new CqlPlan());
-return Optional.empty();
+        return Optional.empty();
     }
 }

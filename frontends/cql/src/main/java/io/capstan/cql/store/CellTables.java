@@ -25,10 +25,11 @@ import java.util.stream.Collectors;
 /// Creates, alters and drops the tables of the cluster that hold CQL's rows, and the table with the
 /// registers of each.
 record CellTables(TableRequests requests) {
-    /// The most shards of a table. They cannot split later.
+    /// A table has a shard for each node, within these bounds. They cannot split later.
+    private static final int MIN_SHARDS = 3;
+
     private static final int MAX_SHARDS = 64;
 
-    private static final int SHARDS_PER_NODE = 2;
     static final String REGISTERS_PREFIX = "cql-paxos.";
 
     /// The name of a table may have no room for a suffix.
@@ -94,7 +95,7 @@ record CellTables(TableRequests requests) {
         options.put("replication", "quorum");
         options.put("partitioning", "prefix");
         options.put("replicas", Integer.toString(replicas));
-        options.put("shards", Integer.toString(Math.min(MAX_SHARDS, SHARDS_PER_NODE * nodes)));
+        options.put("shards", Integer.toString(Math.clamp(nodes, MIN_SHARDS, MAX_SHARDS)));
         if (!named.isEmpty() && named.size() < all.size())
             options.put(
                     Placement.PLACES,

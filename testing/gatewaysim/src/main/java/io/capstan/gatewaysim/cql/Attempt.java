@@ -16,11 +16,14 @@ final class Attempt {
         this.text = text;
         this.level = level;
         startNanos = run.now();
-        run.execute(level, text, its -> {
-            answer = its;
-            if (!(its instanceof Answer.Unknown)) endNanos = run.now();
-            then.accept(its);
-        });
+        run.execute(
+                level,
+                text,
+                its -> {
+                    answer = its;
+                    if (!(its instanceof Answer.Unknown)) endNanos = run.now();
+                    then.accept(its);
+                });
     }
 
     boolean isRefused() {

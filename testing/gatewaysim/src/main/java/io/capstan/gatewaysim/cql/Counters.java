@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Increments of counters. Each adds a power of four of its own, so a total shows how often it has
 /// counted.
 ///
-/// Law: once if it was acknowledged at `QUORUM`, never if it was refused, and otherwise at most once.
+/// Law: once if it was acknowledged at `QUORUM`, never if it was refused, and otherwise at most
+/// once.
 final class Counters implements Program {
     private static final int INCREMENTS_PER_COUNTER = 30;
 
@@ -34,26 +35,42 @@ final class Counters implements Program {
             return;
         }
         int number = increments.size();
-        String text = "UPDATE k.counters SET n = n + " + (1L << 2 * (number % INCREMENTS_PER_COUNTER)) + " WHERE p = " + number / INCREMENTS_PER_COUNTER;
-        increments.add(new Attempt(run, run.random().pick(List.of(Level.ONE, Level.QUORUM, Level.QUORUM)), text, _ -> then.run()));
+        String text =
+                "UPDATE k.counters SET n = n + "
+                        + (1L << 2 * (number % INCREMENTS_PER_COUNTER))
+                        + " WHERE p = "
+                        + number / INCREMENTS_PER_COUNTER;
+        increments.add(
+                new Attempt(
+                        run,
+                        run.random().pick(List.of(Level.ONE, Level.QUORUM, Level.QUORUM)),
+                        text,
+                        _ -> then.run()));
     }
 
     @Override
     public void audit(boolean isLastTry, Consumer<Boolean> then) {
         long start = run.now();
-        run.execute(Level.QUORUM, "SELECT p, n FROM k.counters", answer -> {
-            if (answer instanceof Answer.Rows found) for (int i = 0; i < increments.size(); i++) check(i, found, start);
-            then.accept(answer instanceof Answer.Rows);
-        });
+        run.execute(
+                Level.QUORUM,
+                "SELECT p, n FROM k.counters",
+                answer -> {
+                    if (answer instanceof Answer.Rows found)
+                        for (int i = 0; i < increments.size(); i++) check(i, found, start);
+                    then.accept(answer instanceof Answer.Rows);
+                });
     }
 
     private void check(int number, Answer.Rows found, long start) {
         long total = 0;
         for (List<@Nullable Long> row : found.rows())
-            if (Objects.equals(row.getFirst(), (long) (number / INCREMENTS_PER_COUNTER))) total = Objects.requireNonNullElse(row.getLast(), 0L);
+            if (Objects.equals(row.getFirst(), (long) (number / INCREMENTS_PER_COUNTER)))
+                total = Objects.requireNonNullElse(row.getLast(), 0L);
         long times = total >>> 2 * (number % INCREMENTS_PER_COUNTER) & 3;
         Attempt increment = increments.get(number);
         if (times > (increment.isRefused() ? 0 : 1) || (times == 0 && increment.isOwedAt(start)))
-            run.report(ViolationCollector.LOST_WRITE, "an increment has counted " + times + " times: " + increment);
+            run.report(
+                    ViolationCollector.LOST_WRITE,
+                    "an increment has counted " + times + " times: " + increment);
     }
 }

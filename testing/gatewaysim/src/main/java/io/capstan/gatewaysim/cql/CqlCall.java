@@ -46,29 +46,47 @@ final class CqlCall {
         connection.onData(this::received);
         connection.onClose(this::abandon);
         WireWriter options = new WireWriter().u8(0).u8(1);
-        for (String each : List.of("CQL_VERSION", "3.0.0")) options.u8(0).u8(each.length()).raw(Bytes.utf8(each));
+        for (String each : List.of("CQL_VERSION", "3.0.0"))
+            options.u8(0).u8(each.length()).raw(Bytes.utf8(each));
         send(STARTUP, options);
     }
 
     void abandon() {
-        end(wasSent ? new Answer.Unknown("no answer") : new Answer.Refused(UNAVAILABLE, "no connection"));
+        end(
+                wasSent
+                        ? new Answer.Unknown("no answer")
+                        : new Answer.Refused(UNAVAILABLE, "no connection"));
     }
 
     private void send(int opcode, WireWriter body) {
-        connection.send(new WireWriter().u8(4).u8(0).u8(0).u8(1).u8(opcode).i32(body.size()).raw(body.bytes()).bytes());
+        connection.send(
+                new WireWriter()
+                        .u8(4)
+                        .u8(0)
+                        .u8(0)
+                        .u8(1)
+                        .u8(opcode)
+                        .i32(body.size())
+                        .raw(body.bytes())
+                        .bytes());
     }
 
     @SuppressWarnings("EnumOrdinal") // it is the code in the protocol
     private void query(@Nullable Bytes page) {
         WireWriter body = new WireWriter().i32(text.length()).raw(Bytes.utf8(text));
-        body.u8(0).u8(level.ordinal()).u8(page == null ? 0x04 : 0x0c).i32(level.isSerial() ? 5000 : PAGE_ROWS);
+        body.u8(0)
+                .u8(level.ordinal())
+                .u8(page == null ? 0x04 : 0x0c)
+                .i32(level.isSerial() ? 5000 : PAGE_ROWS);
         if (page != null) body.i32(page.length()).raw(page);
         wasSent = true;
         send(QUERY, body);
     }
 
     private void received() {
-        while (!isOver && connection.unread().length() >= HEADER_BYTES && connection.unread().length() >= HEADER_BYTES + connection.unread().intAt(5)) {
+        while (!isOver
+                && connection.unread().length() >= HEADER_BYTES
+                && connection.unread().length() >= HEADER_BYTES + connection.unread().intAt(5)) {
             Bytes header = connection.take(HEADER_BYTES);
             WireReader body = new WireReader(connection.take(header.intAt(5)));
             boolean hasWarnings = (header.at(1) & 0x08) != 0;
@@ -81,7 +99,9 @@ final class CqlCall {
     }
 
     private static Answer error(int code, String message) {
-        return code == WRITE_TIMEOUT || code == READ_TIMEOUT ? new Answer.Unknown(message) : new Answer.Refused(code, message);
+        return code == WRITE_TIMEOUT || code == READ_TIMEOUT
+                ? new Answer.Unknown(message)
+                : new Answer.Refused(code, message);
     }
 
     private void page(WireReader body) {

@@ -56,40 +56,78 @@ final class CqlLoad implements ClientLoad {
         if (run != null) return;
         CqlRun made = new CqlRun(simulation, random);
         run = made;
-        programs.addAll(List.of(new PlainWrites(made), new ConditionalWrites(made), new Counters(made), new LoggedBatches(made)));
+        programs.addAll(
+                List.of(
+                        new PlainWrites(made),
+                        new ConditionalWrites(made),
+                        new Counters(made),
+                        new LoggedBatches(made)));
         List<String> schema = new ArrayList<>();
-        schema.add("CREATE KEYSPACE IF NOT EXISTS k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': " + table.policy().replicas() + "}");
+        schema.add(
+                "CREATE KEYSPACE IF NOT EXISTS k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': "
+                        + table.policy().replicas()
+                        + "}");
         programs.forEach(program -> schema.addAll(program.schema()));
         create(schema);
     }
 
     private void create(List<String> statements) {
         if (statements.isEmpty()) awaitSchema();
-        else run().execute(Level.ONE, statements.getFirst(), answer -> {
-            if (answer instanceof Answer.Rows) create(statements.subList(1, statements.size()));
-            else run().later(() -> create(statements));
-        });
+        else
+            run().execute(
+                            Level.ONE,
+                            statements.getFirst(),
+                            answer -> {
+                                if (answer instanceof Answer.Rows)
+                                    create(statements.subList(1, statements.size()));
+                                else run().later(() -> create(statements));
+                            });
     }
 
     /// The index must be built at every node.
     private void awaitSchema() {
-        run().executeOnAll(Level.ONE, "SELECT p FROM k.cells WHERE a = 0", answers -> {
-            if (answers.size() == world.nodes().size() && answers.stream().allMatch(Answer.Rows.class::isInstance) && hasVersionAge()) {
-                run().schemaCreated();
-                isReady = true;
-            } else {
-                run().later(this::awaitSchema);
-            }
-        });
+        run().executeOnAll(
+                        Level.ONE,
+                        "SELECT p FROM k.cells WHERE a = 0",
+                        answers -> {
+                            if (answers.size() == world.nodes().size()
+                                    && answers.stream().allMatch(Answer.Rows.class::isInstance)
+                                    && hasVersionAge()) {
+                                run().schemaCreated();
+                                isReady = true;
+                            } else {
+                                run().later(this::awaitSchema);
+                            }
+                        });
     }
 
-    /// Asks for the short `version_age` if the run has one, until the table of [PlainWrites] has it.
+    /// Asks for the short `version_age` if the run has one, until the table of [PlainWrites] has
+    /// it.
     private boolean hasVersionAge() {
         GatewayNode node = run().gateways.node(1);
-        List<TableEntry> tables = node.view().tables("cql.k.cells.").stream().filter(table -> run().purgesSoon() && !table.policy().versionAge().equals(CqlRun.SHORT_VERSION_AGE)).toList();
+        List<TableEntry> tables =
+                node.view().tables("cql.k.cells.").stream()
+                        .filter(table ->
+                                run().purgesSoon()
+                                        && !table.policy()
+                                                .versionAge()
+                                                .equals(CqlRun.SHORT_VERSION_AGE))
+                        .toList();
         for (TableEntry table : tables) {
-            TablePolicy shorter = AlterRules.apply(table.policy(), Collections.singletonMap("version_age", Durations.format(CqlRun.SHORT_VERSION_AGE))).orElseThrow();
-            node.loop().execute(() -> node.cluster().administer(new AdminOperation.AlterTable(table.name(), table.policy(), shorter), _ -> {}));
+            TablePolicy shorter =
+                    AlterRules.apply(
+                                    table.policy(),
+                                    Collections.singletonMap(
+                                            "version_age",
+                                            Durations.format(CqlRun.SHORT_VERSION_AGE)))
+                            .orElseThrow();
+            node.loop()
+                    .execute(() ->
+                            node.cluster()
+                                    .administer(
+                                            new AdminOperation.AlterTable(
+                                                    table.name(), table.policy(), shorter),
+                                            _ -> {}));
         }
         return tables.isEmpty();
     }
@@ -108,7 +146,9 @@ final class CqlLoad implements ClientLoad {
     private void scheduledBurst(long startNanos, long forNanos) {
         if (isOver()) return;
         if (started <= planned * (world.now() - startNanos) / forNanos) burst();
-        run().after(Duration.ofMillis(random.below(200)), () -> scheduledBurst(startNanos, forNanos));
+        run().after(
+                        Duration.ofMillis(random.below(200)),
+                        () -> scheduledBurst(startNanos, forNanos));
     }
 
     @Override
@@ -119,7 +159,8 @@ final class CqlLoad implements ClientLoad {
             started++;
             run().after(Duration.ofMillis(random.below(30)), () -> program.step(() -> open--));
         }
-        if (random.chance(0.05)) run().after(Duration.ofMillis(random.below(40)), run().gateways::cutOne);
+        if (random.chance(0.05))
+            run().after(Duration.ofMillis(random.below(40)), run().gateways::cutOne);
     }
 
     /// Every read is checked against all earlier writes.
@@ -143,14 +184,20 @@ final class CqlLoad implements ClientLoad {
     /// It waits first, so that no batch that is still to be replayed passes for absent.
     @Override
     public void readAllKeys(Runnable done) {
-        run().after(Duration.ofSeconds(15), () -> audit(programs, world.now() + SETTLING.toNanos(), done));
+        run().after(
+                        Duration.ofSeconds(15),
+                        () -> audit(programs, world.now() + SETTLING.toNanos(), done));
     }
 
     private void audit(List<Program> rest, long untilNanos, Runnable done) {
         if (rest.isEmpty()) done.run();
-        else rest.getFirst().audit(world.now() > untilNanos, holds -> {
-            if (holds) audit(rest.subList(1, rest.size()), untilNanos, done);
-            else run().later(() -> audit(rest, untilNanos, done));
-        });
+        else
+            rest.getFirst()
+                    .audit(
+                            world.now() > untilNanos,
+                            holds -> {
+                                if (holds) audit(rest.subList(1, rest.size()), untilNanos, done);
+                                else run().later(() -> audit(rest, untilNanos, done));
+                            });
     }
 }

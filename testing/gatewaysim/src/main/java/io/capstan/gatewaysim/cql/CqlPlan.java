@@ -36,7 +36,7 @@ public record CqlPlan() implements ExternalWorkload {
     @Override
     public ClientLoad newLoad(Run run) {
         run.world().runShardProgramsWith(CqlGateway.register(ShardPrograms.BUILT_IN));
-return new CqlLoad(run);
+        return new CqlLoad(run);
     }
 
     @Override

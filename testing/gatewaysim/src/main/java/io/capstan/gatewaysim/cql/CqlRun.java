@@ -21,7 +21,8 @@ final class CqlRun {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final List<Integer> EXPECTED_ERRORS = List.of(CqlCall.UNAVAILABLE, CqlCall.OVERLOADED, CqlCall.BOOTSTRAPPING);
+    private static final List<Integer> EXPECTED_ERRORS =
+            List.of(CqlCall.UNAVAILABLE, CqlCall.OVERLOADED, CqlCall.BOOTSTRAPPING);
 
     final GatewayNodes gateways;
     private final ExternalWorkload.Run run;
@@ -33,13 +34,25 @@ final class CqlRun {
         this.run = run;
         this.random = random;
         purgesSoon = random.chance(0.4);
-        gateways = new GatewayNodes(run.world(), GatewayKind.CQL, CqlGateway::new, random.stream("gateways"),
-                defect -> report(ViolationCollector.DEFECT, "a gateway threw " + defect + " at " + List.of(defect.getStackTrace())));
+        gateways =
+                new GatewayNodes(
+                        run.world(),
+                        GatewayKind.CQL,
+                        CqlGateway::new,
+                        random.stream("gateways"),
+                        defect ->
+                                report(
+                                        ViolationCollector.DEFECT,
+                                        "a gateway threw "
+                                                + defect
+                                                + " at "
+                                                + List.of(defect.getStackTrace())));
     }
 
     void execute(Level level, String text, Consumer<Answer> then) {
         List<Integer> serving = gateways.serving();
-        if (serving.isEmpty()) later(() -> then.accept(new Answer.Refused(CqlCall.UNAVAILABLE, "no gateway serves")));
+        if (serving.isEmpty())
+            later(() -> then.accept(new Answer.Refused(CqlCall.UNAVAILABLE, "no gateway serves")));
         else executeOn(random.pick(serving), level, text, then);
     }
 
@@ -48,35 +61,58 @@ final class CqlRun {
         List<Answer> answers = new ArrayList<>();
         if (serving.isEmpty()) then.accept(answers);
         for (int place : serving)
-            executeOn(place, level, text, answer -> {
-                answers.add(answer);
-                if (answers.size() == serving.size()) then.accept(answers);
-            });
+            executeOn(
+                    place,
+                    level,
+                    text,
+                    answer -> {
+                        answers.add(answer);
+                        if (answers.size() == serving.size()) then.accept(answers);
+                    });
     }
 
     private void executeOn(int place, Level level, String text, Consumer<Answer> then) {
         long start = now();
-        CqlCall call = new CqlCall(gateways.connect(place), level, text, answer -> {
-            run.world().logEvent(place, text + " at " + level + " after " + (now() - start) / 1_000_000 + " ms: " + answer);
-            if (answer instanceof Answer.Unknown) mark(CqlPlan.Mark.OUTCOME_UNKNOWN);
-            if (answer instanceof Answer.Refused(int code, String message)) {
-                if (code == CqlCall.UNAVAILABLE) mark(CqlPlan.Mark.UNAVAILABLE);
-                if (hasSchema && !EXPECTED_ERRORS.contains(code)) report(ViolationCollector.DEFECT, text + " got the error " + code + ": " + message);
-            }
-            if (hasSchema) count(text, answer);
-            then.accept(answer);
-        });
+        CqlCall call =
+                new CqlCall(
+                        gateways.connect(place),
+                        level,
+                        text,
+                        answer -> {
+                            run.world()
+                                    .logEvent(
+                                            place,
+                                            text
+                                                    + " at "
+                                                    + level
+                                                    + " after "
+                                                    + (now() - start) / 1_000_000
+                                                    + " ms: "
+                                                    + answer);
+                            if (answer instanceof Answer.Unknown)
+                                mark(CqlPlan.Mark.OUTCOME_UNKNOWN);
+                            if (answer instanceof Answer.Refused(int code, String message)) {
+                                if (code == CqlCall.UNAVAILABLE) mark(CqlPlan.Mark.UNAVAILABLE);
+                                if (hasSchema && !EXPECTED_ERRORS.contains(code))
+                                    report(
+                                            ViolationCollector.DEFECT,
+                                            text + " got the error " + code + ": " + message);
+                            }
+                            if (hasSchema) count(text, answer);
+                            then.accept(answer);
+                        });
         after(PATIENCE, call::abandon);
         call.start();
     }
 
     private void count(String text, Answer answer) {
-        ClientOperation.Result result = switch (answer) {
-case Answer.Rows _ -> ClientOperation.Result.OK;
-case Answer.Refused _ -> ClientOperation.Result.REFUSED;
-case Answer.Unknown _ -> ClientOperation.Result.UNKNOWN;
-};
-run.counts().transactionEnded(text.startsWith("SELECT"), result, true);
+        ClientOperation.Result result =
+                switch (answer) {
+                    case Answer.Rows _ -> ClientOperation.Result.OK;
+                    case Answer.Refused _ -> ClientOperation.Result.REFUSED;
+                    case Answer.Unknown _ -> ClientOperation.Result.UNKNOWN;
+                };
+        run.counts().transactionEnded(text.startsWith("SELECT"), result, true);
     }
 
     void schemaCreated() {

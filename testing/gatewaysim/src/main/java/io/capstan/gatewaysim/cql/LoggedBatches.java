@@ -31,26 +31,39 @@ final class LoggedBatches implements Program {
     public void step(Runnable then) {
         StringBuilder text = new StringBuilder("BEGIN BATCH ");
         for (int p = 0; p < PARTITIONS; p++)
-            text.append("INSERT INTO k.parts (p, n) VALUES (").append(p).append(", ").append(batches.size()).append("); ");
+            text.append("INSERT INTO k.parts (p, n) VALUES (")
+                    .append(p)
+                    .append(", ")
+                    .append(batches.size())
+                    .append("); ");
         batches.add(new Attempt(run, Level.QUORUM, text + "APPLY BATCH", _ -> then.run()));
     }
 
     @Override
     public void audit(boolean isLastTry, Consumer<Boolean> then) {
-        run.execute(Level.QUORUM, "SELECT n FROM k.parts", answer -> {
-            String broken = answer instanceof Answer.Rows found ? brokenBatch(found) : null;
-            if (broken != null && isLastTry) run.report(ViolationCollector.LOST_WRITE, broken);
-            then.accept(answer instanceof Answer.Rows && broken == null);
-        });
+        run.execute(
+                Level.QUORUM,
+                "SELECT n FROM k.parts",
+                answer -> {
+                    String broken = answer instanceof Answer.Rows found ? brokenBatch(found) : null;
+                    if (broken != null && isLastTry)
+                        run.report(ViolationCollector.LOST_WRITE, broken);
+                    then.accept(answer instanceof Answer.Rows && broken == null);
+                });
     }
 
     private @Nullable String brokenBatch(Answer.Rows found) {
         int[] parts = new int[batches.size()];
-        for (List<@Nullable Long> row : found.rows()) parts[Objects.requireNonNull(row.getFirst()).intValue()]++;
+        for (List<@Nullable Long> row : found.rows())
+            parts[Objects.requireNonNull(row.getFirst()).intValue()]++;
         for (int i = 0; i < parts.length; i++) {
             Attempt batch = batches.get(i);
-            boolean isValid = parts[i] == 0 ? !batch.isOwedAt(run.now()) : parts[i] == PARTITIONS && !batch.isRefused();
-            if (parts[i] == PARTITIONS && !batch.isOwedAt(run.now())) run.mark(CqlPlan.Mark.UNKNOWN_BATCH_COMPLETED);
+            boolean isValid =
+                    parts[i] == 0
+                            ? !batch.isOwedAt(run.now())
+                            : parts[i] == PARTITIONS && !batch.isRefused();
+            if (parts[i] == PARTITIONS && !batch.isOwedAt(run.now()))
+                run.mark(CqlPlan.Mark.UNKNOWN_BATCH_COMPLETED);
             if (!isValid) return parts[i] + " of " + PARTITIONS + " partitions have " + batch;
         }
         return null;

@@ -142,12 +142,17 @@ final class ConvergenceCheck {
     }
 
     /// Rows of cells are compared as they are read, with the deletions of their heads applied.
-private ShardStore withRule(ShardStore store, SimNode node) {
-node.host().knowledge().catalog().table(shard.table()).flatMap(table -> table.policy().quorum()).ifPresent(policy -> store.useConflictRule(policy.conflict()));
-return store;
-}
+    private ShardStore withRule(ShardStore store, SimNode node) {
+        node.host()
+                .knowledge()
+                .catalog()
+                .table(shard.table())
+                .flatMap(table -> table.policy().quorum())
+                .ifPresent(policy -> store.useConflictRule(policy.conflict()));
+        return store;
+    }
 
-private Map<Member, ShardStore> stores() {
+    private Map<Member, ShardStore> stores() {
         Map<Member, ShardStore> stores = new TreeMap<>();
         for (SimNode node : world.nodes()) {
             if (node.status().isEmpty()) continue;
