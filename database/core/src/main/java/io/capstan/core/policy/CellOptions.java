@@ -7,9 +7,7 @@ final class CellOptions {
     private CellOptions() {}
 
     static ConflictRule checked(OptionValues given) {
-        if (!given.value("replication").orElse("").equals("quorum"))
-            throw new InvalidOptionException(
-                    "conflict=cells needs replication=quorum", "conflict=lww");
+
         if (!given.value("partitioning").orElse("").equals("prefix"))
             throw new InvalidOptionException(
                     "conflict=cells keeps the rows of a partition together and in order",

@@ -84,7 +84,9 @@ public final class QuorumOptions {
                 new QuorumPolicy(
                         replicaCount("read_quorum"),
                         replicaCount("write_quorum"),
-                        conflict(given),
+                        given.value("conflict").filter("cells"::equals).isPresent()
+                                ? CellOptions.checked(given)
+                                : conflict(given),
                         ttl(given),
                         given.isOn("conditional"),
                         given.isOn("sloppy"));
@@ -138,7 +140,9 @@ public final class QuorumOptions {
             case "lww" -> ConflictRule.LWW;
             case "siblings" -> ConflictRule.SIBLINGS;
             case "crdt" -> ConflictRule.CRDT;
-            case "cells" -> CellOptions.checked(given);
+            case "cells" ->
+                    throw new InvalidOptionException(
+                            "conflict=cells needs replication=quorum", "conflict=lww");
             default ->
                     throw new InvalidOptionException(
                             "conflict cannot be '" + value + "'", "conflict=lww");

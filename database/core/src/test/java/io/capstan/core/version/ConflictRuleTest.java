@@ -57,7 +57,8 @@ class ConflictRuleTest {
     /// Includes writes that went through two coordinators, where some later writers saw only one of
     /// the copies.
     @ParameterizedTest
-    @EnumSource(ConflictRule.class)
+    // Cells need values that are cells; CellsTest checks the same laws with those.
+    @EnumSource(value = ConflictRule.class, names = "CELLS", mode = EnumSource.Mode.EXCLUDE)
     void mergingIsCommutativeAssociativeAndIdempotent(ConflictRule conflict) {
         for (long seed = 0; seed < 300; seed++) {
             List<VersionedRow> rows = writes(new Randomness(seed), conflict);

@@ -44,8 +44,7 @@ public final class RequestValidator {
     public static boolean isOfCells(Query.Slice slice, TablePolicy policy) {
         return CellKeys.isKey(slice.head())
                 && CellKeys.isHead(slice.head())
-                && policy.quorum().isPresent()
-                && policy.quorum().get().conflict() == ConflictRule.CELLS;
+                && policy.quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
     }
 
     /// Why the request is refused; empty if it is valid, or if this node does not know the table

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.QuorumRules;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -92,7 +93,7 @@ record CellTables(TableRequests requests) {
         int nodes = Math.max(1, named.isEmpty() ? all.size() : named.size());
         int replicas = Math.clamp(replication.replicas(), 1, nodes);
         SortedMap<String, String> options = new TreeMap<>();
-        options.put("replication", "quorum");
+        options.put("replication", QuorumRules.INSTANCE.name());
         options.put("partitioning", "prefix");
         options.put("replicas", Integer.toString(replicas));
         options.put("shards", Integer.toString(Math.clamp(nodes, MIN_SHARDS, MAX_SHARDS)));

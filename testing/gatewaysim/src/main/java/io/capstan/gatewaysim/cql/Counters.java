@@ -37,7 +37,7 @@ final class Counters implements Program {
         int number = increments.size();
         String text =
                 "UPDATE k.counters SET n = n + "
-                        + (1L << 2 * (number % INCREMENTS_PER_COUNTER))
+                        + (1L << shift(number))
                         + " WHERE p = "
                         + number / INCREMENTS_PER_COUNTER;
         increments.add(
@@ -61,12 +61,16 @@ final class Counters implements Program {
                 });
     }
 
+    private static int shift(int number) {
+        return 2 * (number % INCREMENTS_PER_COUNTER);
+    }
+
     private void check(int number, Answer.Rows found, long start) {
         long total = 0;
         for (List<@Nullable Long> row : found.rows())
             if (Objects.equals(row.getFirst(), (long) (number / INCREMENTS_PER_COUNTER)))
                 total = Objects.requireNonNullElse(row.getLast(), 0L);
-        long times = total >>> 2 * (number % INCREMENTS_PER_COUNTER) & 3;
+        long times = (total >>> shift(number)) & 3;
         Attempt increment = increments.get(number);
         if (times > (increment.isRefused() ? 0 : 1) || (times == 0 && increment.isOwedAt(start)))
             run.report(
