@@ -9,6 +9,7 @@ import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The cells of one row, in the order of their columns and elements.
@@ -62,12 +63,14 @@ public final class Cells {
     /// Deletions are sorted before what they delete.
     private static List<Cell> withoutDeleted(List<Cell> sorted) {
         List<Cell> kept = new ArrayList<>(sorted.size());
+        List<Cell> openRanges = new ArrayList<>();
         Cell ofRow = null;
         Cell ofColumn = null;
         for (Cell cell : sorted) {
             if (ofColumn != null && ofColumn.column() != cell.column()) ofColumn = null;
             if (deletes(ofRow, cell) || deletes(ofColumn, cell)) continue;
-            if (cell.kind() == Cell.Kind.RANGE_DELETION && !makeRoomForRange(kept, cell)) continue;
+            if (cell.kind() == Cell.Kind.RANGE_DELETION
+                    && !makeRoomForRange(kept, openRanges, cell)) continue;
             if (cell.kind() == Cell.Kind.ROW_DELETION) ofRow = cell;
             if (cell.kind() == Cell.Kind.COLUMN_DELETION) ofColumn = cell;
             kept.add(cell);
@@ -79,11 +82,16 @@ public final class Cells {
         return deletion != null && cell.timestamp() <= deletion.timestamp();
     }
 
-    /// Removes the ranges that this one makes needless; false if it is needless itself.
-    private static boolean makeRoomForRange(List<Cell> ranges, Cell range) {
-        for (Cell each : ranges)
+    /// Removes the ranges that this one makes needless; false if it is needless itself. Ranges come
+    /// by their starts, and only those in `open` reach as far as this one's.
+    private static boolean makeRoomForRange(List<Cell> kept, List<Cell> open, Cell range) {
+        open.removeIf(
+                each -> !each.value().isEmpty() && each.value().compareTo(range.element()) <= 0);
+        for (Cell each : open)
             if (deletes(each, range) && each.includesRangeOf(range)) return false;
-        ranges.removeIf(each -> deletes(range, each) && range.includesRangeOf(each));
+        Predicate<Cell> isNeedless = each -> deletes(range, each) && range.includesRangeOf(each);
+        if (open.removeIf(isNeedless)) kept.removeIf(isNeedless);
+        open.add(range);
         return true;
     }
 
@@ -254,7 +262,10 @@ public final class Cells {
         if (cell.kind() != Cell.Kind.VALUE && (cell.expires() || cell.ttlSeconds() != 0))
             return false;
         return switch (cell.kind()) {
-            case RANGE_DELETION -> cell.column() == Cell.ROW;
+            case RANGE_DELETION ->
+                    cell.column() == Cell.ROW
+                            && (cell.value().isEmpty()
+                                    || cell.element().compareTo(cell.value()) < 0);
             case ROW_DELETION -> cell.column() == Cell.ROW && isPlain;
             case COLUMN_DELETION -> cell.column() != Cell.ROW && isPlain;
             case VALUE -> cell.expirySeconds() >= 0 && cell.expirySeconds() <= MAX_EXPIRY_SECONDS;

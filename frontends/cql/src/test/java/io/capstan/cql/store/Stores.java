@@ -99,13 +99,14 @@ final class Stores {
         return line.toString();
     }
 
-    /// Cuts the node off from the others, and waits until all have noticed.
-    void isolate(int place) {
-        for (SimNode other : cluster.world().nodes()) {
-            if (other.place() == place) continue;
-            cluster.world().network().cut(place, other.place(), FaultKind.PARTITION);
-            cluster.world().network().cut(other.place(), place, FaultKind.PARTITION);
-        }
+    /// Cuts the nodes off from the others, and waits until all have noticed.
+    void isolate(Integer... places) {
+        for (SimNode other : cluster.world().nodes())
+            for (int place : places) {
+                if (List.of(places).contains(other.place())) continue;
+                cluster.world().network().cut(place, other.place(), FaultKind.PARTITION);
+                cluster.world().network().cut(other.place(), place, FaultKind.PARTITION);
+            }
         cluster.runFor(Duration.ofSeconds(30));
     }
 

@@ -1,11 +1,13 @@
 package io.capstan.replication.quorum.read;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.DotSet;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.SeenRows;
 import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.message.QuorumMessage;
@@ -57,10 +59,26 @@ public final class LocalReader {
     /// Looks up what this replica holds, for a read that it coordinates.
     void readOwn(PendingRead reading) {
         reading.completeUntil = closedTimestamps.completeUntil();
-        long ticket = state.out.fetch(new FetchRequest.Rows(reading.query, log.durable()));
+        long ticket =
+                state.out.fetch(new FetchRequest.Rows(reading.query, indexToAwait(reading.query)));
         fetching.put(
                 ticket,
                 new Requester.Local(reading, frontier(LevelVerifier.isNeeded(reading.request))));
+    }
+
+    /// Cassandra shows a write before it is synced, and its applications count on reading at `ONE`
+    /// what they have just written through another replica. So a read of cells also waits for the
+    /// writes to its partition that are on their way to this disk.
+    private long indexToAwait(Query query) {
+        if (state.policy.conflict() != ConflictRule.CELLS || state.diskStalled)
+            return log.durable();
+        Bytes prefix =
+                switch (query) {
+                    case Query.Get get -> get.keys().getFirst();
+                    case Query.Slice slice -> slice.head();
+                    default -> Bytes.EMPTY;
+                };
+        return log.indexCovering(row -> row.key().startsWith(prefix));
     }
 
     /// Looks up what this replica holds, without deleted rows that all members hold that have

@@ -16,6 +16,7 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.WriterIncarnation;
+import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.HybridTimeCodec;
 import io.capstan.core.wire.ShardDescriptorCodec;
@@ -26,6 +27,7 @@ import io.capstan.replication.quorum.message.QuorumMessage;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 
 /// The log of one replica: the mutations that it accepted, in the order in which they arrived here.
 /// The order differs between replicas, and indexes mean nothing outside this one.
@@ -311,6 +313,14 @@ public final class MutationLog implements LocalLog {
     @Override
     public boolean isStoreBehind() {
         return durable - applied >= state.options.maxUncommittedEntries();
+    }
+
+    /// The index of the newest entry with such a row that is not durable yet; else [#durable].
+    public long indexCovering(Predicate<VersionedRow> wanted) {
+        for (PendingEntry entry : pending.reversed())
+            if (entry.content instanceof EntryContent.MergeEntry(Command.Merge merge))
+                for (VersionedRow row : merge.rows()) if (wanted.test(row)) return entry.index;
+        return durable;
     }
 
     /// Whether everything under this ticket is durable.
