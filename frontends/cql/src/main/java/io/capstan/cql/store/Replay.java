@@ -67,17 +67,29 @@ final class Replay {
             tables.alter(log, tables.spread(BatchLog.REPLICATION), _ -> {});
     }
 
+    /// A replica that was away may show a batch that is long done, and whose rows were deleted
+    /// since. So a majority is asked first.
     private void replayBatch(TableEntry log, Row row, Runnable then) {
         RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
-        if (batch == null || !isOld(batch.time())) then.run();
-        else
-            complete(
-                    batch.writes(),
-                    () -> {
-                        new BatchLog(requests).delete(log, row.key());
-                        then.run();
-                    },
-                    then);
+        if (batch == null || !isOld(batch.time())) {
+            then.run();
+            return;
+        }
+        Runnable delete =
+                () -> {
+                    new BatchLog(requests).delete(log, row.key());
+                    then.run();
+                };
+        requests.read(
+                log,
+                row.key(),
+                Requests.get(row.key()),
+                Level.QUORUM,
+                found -> {
+                    if (found.rows().isEmpty()) then.run();
+                    else complete(batch.writes(), delete, then);
+                },
+                _ -> then.run());
     }
 
     /// The table of registers is younger than its table, so a catalog that has only it is not late.
