@@ -60,8 +60,8 @@ says ^OK$ put mirror/1 seen
 eventually bash -c "etcdctl --endpoints 127.0.0.1:$reference_port get mirror/1 | grep -q seen"
 said "members, maintenance and a mirror"
 
-[ -n "${QUICK:-}" ] || says 'PASS$' check perf --auto-compact --auto-defrag
-[ -n "${QUICK:-}" ] || says 'PASS: Approximate' check datascale
+# Judged at the end: on a busy machine etcdctl finds some request too slow.
+{ ctl check perf --auto-compact --auto-defrag; ctl check datascale; } 2>&1 | tr '\r' '\n' | grep -aE '^(PASS|FAIL|Slowest|Stddev|Error)' | tee checks || true
 
 root_says() { says "$1" --user root:first-words "${@:2}"; }
 ann_says() { says "$1" --user ann:her-words "${@:2}"; }
@@ -124,3 +124,4 @@ root_says 'always requires a login' auth disable
 root_says created user add ann:her-words
 quietly "$capstan" grant read --table etcd.keys --prefix asia/ --to ann --server "$servers"
 ann_says '^asia/1 silk$' get asia/ --prefix
+grep -qx PASS checks && grep -q '^PASS: Approximate' checks || fail "check perf or check datascale has failed"
