@@ -109,8 +109,26 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
                 request,
                 outcome -> {
                     if (outcome instanceof Outcome.Done done) succeeded.accept(done);
+                    else if (outcome instanceof Outcome.Refused refused
+                            && refused.code() == ErrorCode.UNKNOWN_TABLE)
+                        confirmDropped(table.name(), failed);
                     else failed.accept(failure(table, key, level, step, outcome));
                 });
+    }
+
+    /// A node whose catalog is late also calls a new table unknown. Writes to a missing table are
+    /// passed over, so only the cluster may say that it is missing.
+    private void confirmDropped(String name, Consumer<StoreOutcome> failed) {
+        cluster.get(
+                TableId.SYSTEM,
+                Consistency.LINEARIZABLE,
+                CatalogKeys.table(name),
+                outcome ->
+                        failed.accept(
+                                outcome instanceof Outcome.Done done
+                                                && rowsOf(done).rows().isEmpty()
+                                        ? new StoreOutcome.TableMissing(name)
+                                        : unknownHere(name)));
     }
 
     private StoreOutcome failure(
@@ -126,7 +144,6 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
                     step,
                     outcome instanceof Outcome.Unknown(String why) ? why : outcome.toString());
         return switch (code) {
-            case UNKNOWN_TABLE -> new StoreOutcome.TableMissing(table.name());
             case KEY_TOO_LARGE,
                     VALUE_TOO_LARGE,
                     VALUE_FULL,

@@ -84,21 +84,32 @@ final class CqlLoad implements ClientLoad {
                             });
     }
 
-    /// The index must be built at every node.
+    /// Every node must know the built index, and the last table.
     private void awaitSchema() {
         run().executeOnAll(
                         Level.ONE,
                         "SELECT p FROM k.cells WHERE a = 0",
-                        answers -> {
-                            if (answers.size() == world.nodes().size()
-                                    && answers.stream().allMatch(Answer.Rows.class::isInstance)
-                                    && hasVersionAge()) {
-                                run().schemaCreated();
-                                isReady = true;
-                            } else {
-                                run().later(this::awaitSchema);
-                            }
-                        });
+                        indexed ->
+                                run().executeOnAll(
+                                                Level.ONE,
+                                                "SELECT p FROM k.parts",
+                                                answers -> {
+                                                    if (answers.size() == world.nodes().size()
+                                                            && indexed.stream()
+                                                                    .allMatch(
+                                                                            Answer.Rows.class
+                                                                                    ::isInstance)
+                                                            && answers.stream()
+                                                                    .allMatch(
+                                                                            Answer.Rows.class
+                                                                                    ::isInstance)
+                                                            && hasVersionAge()) {
+                                                        run().schemaCreated();
+                                                        isReady = true;
+                                                    } else {
+                                                        run().later(this::awaitSchema);
+                                                    }
+                                                }));
     }
 
     /// Asks for the short `version_age` if the run has one, until the table of [PlainWrites] has
