@@ -41,6 +41,12 @@ def explain(statement, theirs, ours, their_wordings):
         return "Cassandra fails on some queries with GROUP BY"
     if their_error == SERVER and (" IN ()" in text or our_error):
         return "Cassandra has an internal error for an empty IN list, or for a statement that is invalid"
+    if their_error == READ_FAILURE and " IN ()" in text and ours.get("rows") == []:
+        return "Cassandra fails on a filter with an empty IN list"
+    if their_error == SERVER and "ClassCastException" in their_message and " IF " in text and ours.get("rows", [[]])[0][:1] == ["\0"]:
+        return "Cassandra has an internal error for a condition that is false"
+    if our_message.startswith("Cannot page queries with both") and theirs.get("rows") == []:
+        return "ORDER BY with IN is refused for pages even if no row can match"
     if re.match("SELECT JSON .* ORDER BY ", text) and (their_error == SERVER or " IN (" in text and their_error == our_error):
         return "JSON rows are sorted by their columns, not by their text"
     if (" IN (" in text or text.startswith("BEGIN") or "FILTERING" in text) and without(theirs, "routing") == without(ours, "routing"):

@@ -87,7 +87,7 @@ class Table:
     def term(self, kind, among=None, nulls=0.005):
         """A literal or a marker; now and then null, unset, or a constant of another type."""
         if self.chance(0.004) and (not kind.parts or kind.is_collection and not among):
-            return self.random.choice(["'x'", "7", "1.5", "true", "0x01", "[1]", "{1: 2}", "(1, 2, 3)"])
+            return self.random.choice(["'x'", "7", "1.5", "true", "false" if among else "0x01", "[1]", "{1: 2}", "(1, 2, 3)"])
         picked = NULL if self.chance(nulls) else kind.pick(self.random, among)
         if self.bound is None or self.chance(0.2) or kind.hides_unsorted():
             return picked.literal
