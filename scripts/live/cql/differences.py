@@ -47,6 +47,8 @@ def explain(statement, theirs, ours, their_wordings):
         return "Cassandra has an internal error for a condition that is false"
     if our_message.startswith("Cannot page queries with both") and theirs.get("rows") == []:
         return "ORDER BY with IN is refused for pages even if no row can match"
+    if text.count("token(p") > 1 and re.search(r"AND p0 (=|IN)", text) and ours.get("rows") == [] and theirs.get("rows"):
+        return "bounds on the token that contradict each other match no partition that is named"
     if re.match("SELECT JSON .* ORDER BY ", text) and (their_error == SERVER or " IN (" in text and their_error == our_error):
         return "JSON rows are sorted by their columns, not by their text"
     if (" IN (" in text or text.startswith("BEGIN") or "FILTERING" in text) and without(theirs, "routing") == without(ours, "routing"):

@@ -50,10 +50,17 @@ final class Write {
                                 present.apply(slice.from())));
         }
         if (!plan.table.hasStatics() || (slices.isEmpty() && !plan.onlyStatics)) return;
-        
+
         // As in Cassandra, a static counter or list changes once for each row that is named.
         for (int left = Math.max(1, slices.size()); left > 0; left--) {
-            var statics = new RowWriter(update, Bytes.EMPTY, scope, timestamp, ttlSeconds, present.apply(Bytes.EMPTY));
+            var statics =
+                    new RowWriter(
+                            update,
+                            Bytes.EMPTY,
+                            scope,
+                            timestamp,
+                            ttlSeconds,
+                            present.apply(Bytes.EMPTY));
             for (ColumnChange change : plan.changes)
                 if (change.column().isStatic()) change.action().accept(statics);
         }
