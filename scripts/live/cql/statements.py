@@ -57,6 +57,8 @@ class Table:
         for _ in range(STATEMENTS_PER_TABLE):
             self.bound = [] if self.chance(0.3) else None
             text = self.rare() if self.chance(0.015) else self.random.choice(kinds)()
+            if text.startswith("BEGIN") and " IN ()" in text:  # Cassandra fails on some of these, and would miss their other writes.
+                text, self.bound = f"DESCRIBE TABLE {self.name}", None
             stream.append(Statement(text, self.bound, self.random.choice([0, 0, 1, 2, 5, 5000]) if text.startswith("SELECT") else 0))
         last = ["SELECT * FROM {}", "ALTER TABLE {} DROP v0", "SELECT * FROM {}", "DROP TABLE {}"]
         return stream + [Statement(text.format(self.name)) for text in last]
