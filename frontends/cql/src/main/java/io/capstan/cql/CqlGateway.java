@@ -1,14 +1,14 @@
 package io.capstan.cql;
 
-import io.capstan.serving.session.ClientConnection;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.cql.catalog.SchemaRows;
 import io.capstan.cql.session.CqlNode;
+import io.capstan.cql.store.ClusterRowStore;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.session.GatewaySession;
 import io.capstan.serving.access.RemoteClient;
-import io.capstan.cql.catalog.SchemaRows;
-import io.capstan.core.program.ShardPrograms;
-import io.capstan.cql.store.ClusterRowStore;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.GatewaySession;
 
 /// Serves Cassandra's native protocol, version 4, on one node.
 public final class CqlGateway implements Gateway.OverTcp {

@@ -1,17 +1,16 @@
 package io.capstan.cli.migrate;
 
-import io.capstan.etcd.migrate.Endpoint;
-import io.capstan.serving.json.library.JsonText;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.message.Auth;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.ProtoJson;
 import io.capstan.etcd.message.Watch;
+import io.capstan.etcd.migrate.Endpoint;
 import io.capstan.etcd.migrate.MigrationFailure;
 import io.capstan.serving.json.Json;
 import io.capstan.serving.json.MalformedJson;
+import io.capstan.serving.json.library.JsonText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

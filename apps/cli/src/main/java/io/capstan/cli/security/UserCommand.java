@@ -1,7 +1,5 @@
 package io.capstan.cli.security;
 
-import picocli.CommandLine;
-
 import io.capstan.cli.common.PasswordInput;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -11,6 +9,7 @@ import io.capstan.core.access.RoleChange;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

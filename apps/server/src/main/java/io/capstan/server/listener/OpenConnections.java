@@ -1,9 +1,9 @@
 package io.capstan.server.listener;
 
-import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.serving.session.ConnectionEnded;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import java.time.Duration;

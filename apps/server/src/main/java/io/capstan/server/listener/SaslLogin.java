@@ -1,12 +1,12 @@
 package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
-import io.capstan.serving.session.LoginStep;
-import io.capstan.serving.session.User;
 import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
 import io.capstan.server.security.ScramExchange;
+import io.capstan.serving.session.LoginStep;
+import io.capstan.serving.session.User;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;

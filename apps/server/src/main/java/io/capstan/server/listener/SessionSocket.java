@@ -1,8 +1,8 @@
 package io.capstan.server.listener;
 
-import java.net.InetSocketAddress;
 import io.capstan.client.Requester;
 import io.capstan.core.trace.TraceContext;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /// The connection behind a session.

@@ -1,7 +1,7 @@
 package io.capstan.server.listener;
 
-import io.capstan.serving.session.ConnectionEnded.Reason;
 import io.capstan.server.port.network.RefusalReason;
+import io.capstan.serving.session.ConnectionEnded.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;

@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import java.net.InetSocketAddress;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.sql.activity.SessionActivity;
@@ -9,6 +8,7 @@ import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.Signal;
 import io.capstan.sql.activity.StatementDirectory;
 import io.capstan.sql.store.WaitLimit;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;

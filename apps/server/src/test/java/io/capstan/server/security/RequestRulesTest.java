@@ -1,6 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.core.access.Roles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.Requests;
@@ -8,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;

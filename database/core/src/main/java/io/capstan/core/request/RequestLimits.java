@@ -1,7 +1,6 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
-
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;

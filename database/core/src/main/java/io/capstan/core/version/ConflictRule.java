@@ -1,7 +1,6 @@
 package io.capstan.core.version;
 
 import io.capstan.core.Invariant;
-
 import io.capstan.core.time.Dot;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.store.BackupLocation;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Partitioning;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.Bytes;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.policy.GatewayTables;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.capstan.cql.binary;
 
-import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,12 @@
 package io.capstan.cql.binary;
 
 import static io.capstan.cql.error.CqlException.invalid;
-import java.util.Arrays;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.capstan.core.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /// Writes the notation of the native protocol (section 3 of its specification) to a growing array.
 public final class BodyWriter {

@@ -1,27 +1,26 @@
 package io.capstan.cql.catalog;
 
-import io.capstan.serving.cluster.Cluster;
-
-import java.util.Objects;
-import java.util.ArrayList;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Condition;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.capstan.serving.GatewayNode;
-import io.capstan.cql.schema.Keyspace;
-import io.capstan.cql.schema.KeyspaceCodec;
-import java.util.List;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
+import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.KeyspaceCodec;
 import io.capstan.cql.schema.Schema;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.Consistency;
-import io.capstan.core.id.NodeId;
+import java.util.function.Consumer;
 
 /// A node's copy of the schema. It waits for changes at the schema's shard, and tells the other
 /// nodes which version it writes by.

@@ -1,21 +1,21 @@
 package io.capstan.cql.catalog;
 
-import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.core.Bytes;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.capstan.serving.GatewayNode;
-import io.capstan.cql.schema.Index;
-import io.capstan.cql.schema.Keyspace;
-import java.util.List;
 import io.capstan.core.request.Mutation;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.store.RowStore;
-import io.capstan.cql.schema.Schema;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.row.Storage;
-import io.capstan.cql.store.StoreOutcome;
+import io.capstan.cql.schema.Index;
+import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.Schema;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.store.RowStore;
+import io.capstan.cql.store.StoreOutcome;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.ClusterNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What follows a change of the schema: drops the tables that it no longer names, and fills new
 /// indexes. The living CQL node with the least id does it, so another goes on if that one dies.

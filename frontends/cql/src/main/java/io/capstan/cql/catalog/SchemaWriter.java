@@ -1,39 +1,40 @@
 package io.capstan.cql.catalog;
 
-import io.capstan.cql.syntax.QualifiedName;
-import java.util.stream.Stream;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.core.Bytes;
-import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.core.request.Condition;
-import java.util.function.Consumer;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.error.CqlException;
-import java.time.Duration;
 import io.capstan.cql.error.ErrorKind;
-import io.capstan.serving.cluster.GatewayKind;
-import io.capstan.serving.GatewayNode;
-import java.util.Iterator;
+import io.capstan.cql.row.Storage;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.schema.KeyspaceCodec;
-import io.capstan.cql.store.Level;
-import java.util.List;
-import io.capstan.core.request.Mutation;
-import org.jspecify.annotations.Nullable;
-import io.capstan.core.request.Outcome;
-import java.util.function.Predicate;
-import io.capstan.cql.store.Replication;
-import io.capstan.core.request.Result;
-import io.capstan.cql.store.RowStore;
 import io.capstan.cql.schema.Schema;
-import io.capstan.cql.ddl.SchemaChange;
-import io.capstan.cql.row.Storage;
-import io.capstan.cql.statement.StoreErrors;
-import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.statement.StoreErrors;
+import io.capstan.cql.store.Level;
+import io.capstan.cql.store.Replication;
+import io.capstan.cql.store.RowStore;
+import io.capstan.cql.store.StoreOutcome;
+import io.capstan.cql.syntax.QualifiedName;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.ClusterNode;
+import io.capstan.serving.cluster.GatewayKind;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.TreeSet;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Changes the stored schema, one statement of this node at a time.
 ///

@@ -1,27 +1,28 @@
 package io.capstan.cql.ddl;
 
-import io.capstan.cql.schema.KeyspaceCodec;
-import static io.capstan.cql.error.CqlException.invalid;
-import java.util.function.BiFunction;
-import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
-import io.capstan.cql.error.CqlException;
-import io.capstan.cql.syntax.Definition;
-import io.capstan.cql.error.ErrorKind;
-import io.capstan.cql.schema.Keyspace;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
-import io.capstan.cql.syntax.QualifiedName;
-import io.capstan.cql.schema.Schema;
-import java.util.SortedMap;
-import io.capstan.cql.schema.Table;
-import java.util.TreeMap;
 import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.ddl.SchemaChange.Target;
 import io.capstan.cql.ddl.SchemaChange.Verb;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.KeyspaceCodec;
+import io.capstan.cql.schema.Schema;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Definition;
 import io.capstan.cql.syntax.Definition.*;
+import io.capstan.cql.syntax.QualifiedName;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Applies a [Definition] to a schema, and itself those of keyspaces.
 public final class Definitions {

@@ -1,25 +1,25 @@
 package io.capstan.cql.ddl;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
+import static io.capstan.cql.type.Identifiers.quote;
+
 import io.capstan.cql.schema.Column;
-import java.util.Comparator;
-import java.util.function.Function;
-import io.capstan.cql.type.Identifiers;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.schema.KeyspaceCodec;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.schema.TableOption;
+import io.capstan.cql.type.CqlType.UserType;
+import io.capstan.cql.type.Identifiers;
+import io.capstan.cql.type.Scalar;
+import io.capstan.cql.type.Uuids;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.capstan.cql.type.Scalar;
 import java.util.StringJoiner;
-import io.capstan.cql.schema.Table;
-import io.capstan.cql.schema.TableOption;
-import io.capstan.cql.type.Uuids;
-import static io.capstan.cql.type.Identifiers.quote;
-
-import io.capstan.cql.type.CqlType.UserType;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// One row of `DESCRIBE`: an object of the schema and the statement that creates it.
 public record Description(String keyspace, String type, String name, String statement) {

@@ -1,21 +1,22 @@
 package io.capstan.cql.ddl;
 
-import java.util.List;
-import static java.util.Objects.requireNonNull;
-import io.capstan.core.Bytes;
-import io.capstan.cql.schema.Column;
-import io.capstan.cql.error.CqlException;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.syntax.Definition;
-import io.capstan.cql.schema.Index;
-import io.capstan.cql.schema.Keyspace;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import io.capstan.cql.schema.Table;
-import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+import static java.util.Objects.requireNonNull;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Index.Part;
+import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.type.CqlType;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `CREATE INDEX` and `DROP INDEX`.
 final class Indexes {

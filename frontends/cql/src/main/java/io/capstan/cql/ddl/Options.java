@@ -1,17 +1,17 @@
 package io.capstan.cql.ddl;
 
-import java.util.Collections;
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.schema.TableOption;
 import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.syntax.Definition.Property;
+import io.capstan.cql.type.Scalar;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
-import io.capstan.cql.type.Scalar;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import io.capstan.cql.schema.TableOption;
 import java.util.TreeMap;
-import io.capstan.cql.syntax.Definition.Property;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Checks the options of a table, and writes them as Cassandra shows them.
 final class Options {

@@ -1,8 +1,8 @@
 package io.capstan.cql.ddl;
 
 import io.capstan.cql.schema.Keyspace;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.schema.Table;
+import org.jspecify.annotations.Nullable;
 
 /// What a statement changes: `after` replaces the keyspace, which null drops. The other parts are
 /// what clients are told; `name` is empty if the target is the keyspace.

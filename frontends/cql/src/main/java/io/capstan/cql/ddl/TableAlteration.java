@@ -1,17 +1,18 @@
 package io.capstan.cql.ddl;
 
-import io.capstan.cql.term.Literals;
-import io.capstan.cql.schema.Column;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.cql.error.CqlException;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keyspace;
-import java.util.List;
-import io.capstan.cql.type.Scalar;
-import java.util.stream.Stream;
 import io.capstan.cql.schema.Table;
-import static io.capstan.cql.error.CqlException.check;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.term.Literals;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Scalar;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// `ALTER TABLE`. A column that is added again gets a new id, so its old cells stay hidden.
 final class TableAlteration {

@@ -1,22 +1,23 @@
 package io.capstan.cql.ddl;
 
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import io.capstan.cql.schema.Column;
 import io.capstan.cql.error.CqlException;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Column.Role;
 import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Scalar;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.syntax.Statement;
-import io.capstan.cql.schema.Table;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.schema.Column.Role;
+import org.jspecify.annotations.Nullable;
 
 /// `CREATE TABLE`.
 public final class TableCreation {

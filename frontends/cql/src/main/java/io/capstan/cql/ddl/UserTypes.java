@@ -1,22 +1,23 @@
 package io.capstan.cql.ddl;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import io.capstan.cql.schema.Column;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.syntax.Definition;
-import io.capstan.cql.schema.Keyspace;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import io.capstan.cql.type.Scalar;
-import java.util.stream.Stream;
-import io.capstan.cql.schema.Table;
 import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.cql.ddl.SchemaChange.Target;
 import io.capstan.cql.ddl.SchemaChange.Verb;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.CqlType.UserType;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `CREATE TYPE`, `ALTER TYPE` and `DROP TYPE`.
 final class UserTypes {

@@ -1,19 +1,20 @@
 package io.capstan.cql.parser;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.cql.error.CqlException;
-import java.util.EnumSet;
+import io.capstan.cql.parser.Token.Sort;
 import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.syntax.QualifiedName;
 import io.capstan.cql.syntax.Relation;
 import io.capstan.cql.syntax.Statement;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.parser.Token.Sort;
 import io.capstan.cql.syntax.Statement.Change;
 import io.capstan.cql.syntax.Statement.Subject;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a statement, and itself those that read and write rows.
 public final class CqlParser {

@@ -1,20 +1,21 @@
 package io.capstan.cql.parser;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.parser.Token.Sort;
 import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.syntax.Definition.ColumnDefinition;
+import io.capstan.cql.syntax.Definition.Property;
 import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.QualifiedName;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.capstan.cql.syntax.QualifiedName;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.syntax.Statement;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import io.capstan.cql.parser.Token.Sort;
-import io.capstan.cql.syntax.Definition.ColumnDefinition;
-import io.capstan.cql.syntax.Definition.Property;
 
 /// Reads `CREATE`, `ALTER` and `DROP`, and refuses the kinds of objects that Capstan lacks.
 final class DefinitionParser {

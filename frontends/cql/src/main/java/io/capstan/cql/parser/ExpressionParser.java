@@ -1,20 +1,21 @@
 package io.capstan.cql.parser;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.cql.error.CqlException;
-import java.util.EnumSet;
+import io.capstan.cql.parser.Token.Sort;
 import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.capstan.cql.syntax.Expression.Kind;
 import io.capstan.cql.syntax.Operator;
 import io.capstan.cql.syntax.Relation;
-import io.capstan.cql.type.Scalar;
-import java.util.function.Supplier;
 import io.capstan.cql.syntax.TypeName;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.UUID;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.parser.Token.Sort;
-import io.capstan.cql.syntax.Expression.Kind;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads types, terms, selectors and relations. Only selectors may name columns.
 final class ExpressionParser {

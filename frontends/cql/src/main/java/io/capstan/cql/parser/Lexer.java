@@ -1,13 +1,14 @@
 package io.capstan.cql.parser;
 
 import static io.capstan.cql.error.CqlException.invalid;
-import java.util.ArrayList;
+
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.parser.Token.Sort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import io.capstan.cql.parser.Token.Sort;
 
 /// Splits a statement into tokens. A minus sign is always a token of its own.
 final class Lexer {

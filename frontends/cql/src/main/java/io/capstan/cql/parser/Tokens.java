@@ -1,13 +1,13 @@
 package io.capstan.cql.parser;
 
-import java.util.ArrayList;
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.parser.Token.Sort;
+import io.capstan.cql.syntax.QualifiedName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.syntax.QualifiedName;
 import java.util.function.Supplier;
-import io.capstan.cql.parser.Token.Sort;
+import org.jspecify.annotations.Nullable;
 
 /// The parser's position in a statement, and the phrases that all statements share.
 final class Tokens {

@@ -1,15 +1,15 @@
 package io.capstan.cql.protocol;
 
-import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
-import java.util.function.Consumer;
-import io.capstan.cql.error.CqlException;
-import java.util.List;
-import io.capstan.cql.term.Markers;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.statement.Response;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.ddl.SchemaChange;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.statement.Response;
+import io.capstan.cql.term.Markers;
 import io.capstan.cql.term.Slot;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the frames that a server sends.
 public final class Answers {

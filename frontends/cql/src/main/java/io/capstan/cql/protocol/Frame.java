@@ -1,7 +1,7 @@
 package io.capstan.cql.protocol;
 
-import io.capstan.cql.binary.BodyReader;
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,13 @@
 package io.capstan.cql.protocol;
 
-import io.capstan.cql.binary.BodyWriter;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import io.capstan.serving.session.ClientConnection;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
+import io.capstan.serving.session.ClientConnection;
 import org.jspecify.annotations.Nullable;
-import static io.capstan.cql.error.CqlException.invalid;
 
 /// Cuts a connection's input into frames. A frame that came in one piece is not copied.
 public final class FrameReader {

@@ -1,16 +1,17 @@
 package io.capstan.cql.protocol;
 
-import java.util.ArrayList;
-import io.capstan.cql.binary.BodyReader;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.statement.Execution;
 import io.capstan.cql.store.Level;
-import java.util.List;
 import io.capstan.cql.term.Markers;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.term.Values;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the values and options that follow a statement in `QUERY`, `EXECUTE` and `BATCH`. `names`
 /// is empty unless the client has named its values.

@@ -1,12 +1,12 @@
 package io.capstan.cql.protocol;
 
-import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.CqlType.*;
 import io.capstan.cql.type.Scalar;
 import java.util.StringJoiner;
 import java.util.UUID;
-import io.capstan.cql.type.CqlType.*;
 
 /// Writes types as the protocol describes columns. Version 4 has no numbers for durations and
 /// vectors, so they go by the names of Cassandra's classes, as drivers expect.

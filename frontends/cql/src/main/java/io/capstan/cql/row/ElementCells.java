@@ -1,18 +1,18 @@
 package io.capstan.cql.row;
 
-import java.util.ArrayList;
-import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The cells of collections and user types that are not frozen. This is a stored format.
 ///

@@ -5,13 +5,13 @@ import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.Cells;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Keys;
-import java.util.List;
-import io.capstan.cql.store.LiveRow;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.store.RowQuery;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.term.Scope;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.store.LiveRow;
+import io.capstan.cql.store.RowQuery;
+import io.capstan.cql.term.Scope;
+import io.capstan.cql.type.Scalar;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A row of the store, read by columns. Without a `row` it has only its partition's key and static
 /// columns.

@@ -1,23 +1,23 @@
 package io.capstan.cql.row;
 
-import java.util.function.LongSupplier;
-import io.capstan.cql.type.Numbers;
-import java.util.function.Supplier;
-import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
-import io.capstan.cql.type.CqlType;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keys;
 import io.capstan.cql.schema.Keyspace;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.OrderedBytes;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.Replication;
 import io.capstan.cql.store.StoredIndex;
 import io.capstan.cql.store.StoredTable;
-import io.capstan.cql.schema.Table;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Numbers;
+import io.capstan.cql.type.OrderedBytes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Describes tables and indexes to the store, and names them there.
 ///

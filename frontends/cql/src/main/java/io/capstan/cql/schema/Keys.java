@@ -1,14 +1,15 @@
 package io.capstan.cql.schema;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
 import io.capstan.cql.error.ErrorKind;
-import java.util.List;
 import io.capstan.cql.store.Murmur3;
 import io.capstan.cql.type.OrderedBytes;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.ArrayList;
+import java.util.List;
 
 /// The keys of rows. A partition key has Cassandra's form, so that drivers compute the same token.
 public final class Keys {

@@ -1,16 +1,17 @@
 package io.capstan.cql.schema;
 
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.syntax.TypeName;
 import io.capstan.cql.type.CqlType;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.CqlType.UserType;
 import io.capstan.cql.type.Scalar;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.capstan.cql.syntax.TypeName;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.type.CqlType.UserType;
+import org.jspecify.annotations.Nullable;
 
 /// A keyspace. Its columns and types contain the user types that they use, so these change
 /// together.

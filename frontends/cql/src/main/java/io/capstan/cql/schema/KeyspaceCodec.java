@@ -1,26 +1,27 @@
 package io.capstan.cql.schema;
 
-import java.util.ArrayList;
+import static java.util.Objects.requireNonNull;
+
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.syntax.Definition.Property;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.CqlType.*;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.function.Consumer;
-import io.capstan.cql.error.CqlException;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.syntax.Definition;
-import io.capstan.cql.error.ErrorKind;
 import java.util.List;
 import java.util.Map;
-import io.capstan.cql.type.Scalar;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
 import java.util.TreeMap;
-import static java.util.Objects.requireNonNull;
-import io.capstan.cql.syntax.Definition.Property;
-import io.capstan.cql.type.CqlType.*;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The stored form of a keyspace. A user type is written once, after those that it uses; elsewhere
 /// only its name is.

@@ -1,9 +1,10 @@
 package io.capstan.cql.schema;
 
-import org.jspecify.annotations.Nullable;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.cql.syntax.QualifiedName;
 import java.util.SortedMap;
-import static io.capstan.cql.error.CqlException.invalid;
+import org.jspecify.annotations.Nullable;
 
 /// All keyspaces. Each change raises `version` by one.
 public record Schema(long version, SortedMap<String, Keyspace> keyspaces) {

@@ -1,16 +1,17 @@
 package io.capstan.cql.schema;
 
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import java.util.Comparator;
 import io.capstan.cql.syntax.Definition;
 import io.capstan.cql.type.Identifiers;
+import io.capstan.cql.type.Scalar;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Scalar;
 import java.util.SortedMap;
-import static io.capstan.cql.error.CqlException.invalid;
+import org.jspecify.annotations.Nullable;
 
 /// A table of CQL. Its rows are in the Capstan table named `storage`, which is empty for a system
 /// table.

@@ -1,12 +1,12 @@
 package io.capstan.cql.schema;
 
 import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.syntax.Definition.Property;
+import io.capstan.cql.type.Scalar;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Scalar;
 import java.util.TreeMap;
-import io.capstan.cql.syntax.Definition.Property;
+import org.jspecify.annotations.Nullable;
 
 /// The options of tables, in the order in which `DESCRIBE` prints them. All are checked, kept and
 /// shown; those that tune Cassandra's storage have no effect.

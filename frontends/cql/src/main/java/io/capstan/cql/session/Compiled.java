@@ -1,17 +1,17 @@
 package io.capstan.cql.session;
 
+import io.capstan.cql.schema.Schema;
 import io.capstan.cql.statement.BatchPlan;
-import io.capstan.cql.syntax.Definition;
-import java.util.List;
-import io.capstan.cql.term.Markers;
 import io.capstan.cql.statement.ModificationPlan;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.statement.Plan;
 import io.capstan.cql.statement.Response;
-import io.capstan.cql.schema.Schema;
 import io.capstan.cql.statement.SelectPlan;
-import io.capstan.cql.term.Slot;
+import io.capstan.cql.syntax.Definition;
 import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.term.Markers;
+import io.capstan.cql.term.Slot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A statement as it was checked against one version of the schema. Only statements on rows have a
 /// `plan`.

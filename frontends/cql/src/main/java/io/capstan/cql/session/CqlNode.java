@@ -1,16 +1,16 @@
 package io.capstan.cql.session;
 
-import io.capstan.serving.session.ClientConnection;
-import io.capstan.serving.GatewayNode;
-import io.capstan.serving.session.GatewaySession;
-import java.util.LinkedHashSet;
-import io.capstan.cql.system.Peer;
-import io.capstan.serving.access.RemoteClient;
-import io.capstan.cql.store.RowStore;
 import io.capstan.cql.catalog.SchemaFollower;
 import io.capstan.cql.catalog.SchemaJobs;
 import io.capstan.cql.catalog.SchemaWriter;
+import io.capstan.cql.store.RowStore;
+import io.capstan.cql.system.Peer;
 import io.capstan.cql.system.SystemKeyspaces;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.GatewaySession;
+import java.util.LinkedHashSet;
 
 /// What the CQL sessions of one node share.
 public final class CqlNode {

@@ -1,27 +1,27 @@
 package io.capstan.cql.session;
 
-import io.capstan.cql.protocol.Answers;
-import io.capstan.cql.binary.BodyReader;
 import io.capstan.core.Bytes;
-import io.capstan.serving.session.ClientConnection;
-import io.capstan.cql.protocol.Compression;
-import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.protocol.Answers;
+import io.capstan.cql.protocol.Compression;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.cql.protocol.FrameReader;
+import io.capstan.cql.store.RowStore;
+import io.capstan.cql.system.SystemRows;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
+import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.capstan.serving.access.RemoteClient;
-import io.capstan.cql.store.RowStore;
-import java.util.stream.Stream;
-import io.capstan.cql.system.SystemRows;
 import java.util.TreeMap;
-import io.capstan.serving.session.User;
-import io.capstan.serving.access.Users;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One client's connection: its handshake and login, and how many of its requests run at once.
 ///

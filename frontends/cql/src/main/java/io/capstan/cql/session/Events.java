@@ -1,24 +1,24 @@
 package io.capstan.cql.session;
 
-import io.capstan.cql.protocol.Answers;
-import java.util.function.BiConsumer;
 import io.capstan.core.Bytes;
+import io.capstan.cql.ddl.SchemaChange;
+import io.capstan.cql.ddl.SchemaChange.Target;
+import io.capstan.cql.ddl.SchemaChange.Verb;
 import io.capstan.cql.error.CqlException;
-import java.util.EnumSet;
-import java.util.function.Function;
+import io.capstan.cql.protocol.Answers;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.Schema;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.system.Peer;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.capstan.cql.system.Peer;
-import io.capstan.cql.schema.Schema;
-import io.capstan.cql.ddl.SchemaChange;
-import java.util.stream.Stream;
-import io.capstan.cql.schema.Table;
 import java.util.TreeMap;
-import io.capstan.cql.ddl.SchemaChange.Target;
-import io.capstan.cql.ddl.SchemaChange.Verb;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Tells the clients that registered for it how the schema and the nodes have changed.
 final class Events {

@@ -1,7 +1,7 @@
 package io.capstan.cql.session;
 
-import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.cql.term.Scope;
+import io.capstan.serving.cluster.GatewayLoop;
 
 /// The times and random numbers of one node's statements.
 ///

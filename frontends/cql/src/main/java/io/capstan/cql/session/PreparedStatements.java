@@ -1,17 +1,18 @@
 package io.capstan.cql.session;
 
-import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
-import io.capstan.cql.error.CqlException;
-import io.capstan.cql.parser.CqlParser;
-import io.capstan.cql.error.ErrorKind;
-import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.capstan.cql.schema.Schema;
-import java.util.UUID;
-import io.capstan.cql.type.Uuids;
 import static io.capstan.cql.error.CqlException.check;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.parser.CqlParser;
+import io.capstan.cql.schema.Schema;
+import io.capstan.cql.type.Uuids;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// The prepared statements of a node. An id depends only on the text, and on the keyspace if the
 /// text needs one. So after `UNPREPARED` a driver gets the same id from any node.

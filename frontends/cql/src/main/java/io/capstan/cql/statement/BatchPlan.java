@@ -1,22 +1,23 @@
 package io.capstan.cql.statement;
 
-import java.util.ArrayList;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import io.capstan.cql.term.Markers;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.syntax.QualifiedName;
-import io.capstan.cql.type.Scalar;
+import static io.capstan.cql.error.CqlException.check;
+
+import io.capstan.core.access.Grant;
 import io.capstan.cql.schema.Schema;
-import io.capstan.cql.term.Scope;
-import io.capstan.cql.syntax.Statement;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.QualifiedName;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.syntax.Statement.BatchKind;
+import io.capstan.cql.term.Markers;
+import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
 import io.capstan.cql.term.Values;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.core.access.Grant;
-import io.capstan.cql.syntax.Statement.BatchKind;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A batch, written as `BEGIN BATCH` or sent as the protocol's own message.
 public final class BatchPlan implements Plan {

@@ -1,27 +1,28 @@
 package io.capstan.cql.statement;
 
-import io.capstan.cql.term.Operations;
-import java.util.function.BiConsumer;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
-import io.capstan.cql.schema.Column;
-import java.util.function.Consumer;
-import io.capstan.cql.type.CqlType;
 import io.capstan.cql.row.ElementCells;
-import io.capstan.cql.type.Elements;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.OrderedBytes;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.syntax.Statement.Assignment;
+import io.capstan.cql.term.Operations;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Elements;
+import io.capstan.cql.type.OrderedBytes;
+import io.capstan.cql.type.Scalar;
+import java.util.List;
 import java.util.TreeSet;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.syntax.Statement.Assignment;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What a statement does to one column. Some changes of lists need the row as it is.
 record ColumnChange(Column column, boolean needsRow, Consumer<RowWriter> action) {

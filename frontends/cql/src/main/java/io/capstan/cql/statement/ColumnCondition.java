@@ -1,22 +1,23 @@
 package io.capstan.cql.statement;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.type.Elements;
 import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.syntax.Operator;
-import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.syntax.Relation;
-import io.capstan.cql.type.Scalar;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Elements;
+import io.capstan.cql.type.OrderedBytes;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One comparison after `IF`. `subject` reads the column, or its element or field; with `isList`,
 /// the one operand is the list of the choices of `IN`.

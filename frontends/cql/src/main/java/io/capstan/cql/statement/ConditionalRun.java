@@ -1,29 +1,30 @@
 package io.capstan.cql.statement;
 
-import java.util.function.Predicate;
-import java.util.ArrayList;
-import io.capstan.cql.binary.BodyWriter;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
+import io.capstan.cql.row.RowValues;
 import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.Level;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.capstan.cql.store.LiveRow;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Numbers;
 import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.store.RowStore;
-import io.capstan.cql.row.RowValues;
-import io.capstan.cql.type.Scalar;
 import io.capstan.cql.store.Slice;
-import io.capstan.cql.term.Slot;
-import io.capstan.cql.syntax.Statement;
 import io.capstan.cql.store.StoredTable;
-import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.term.Slot;
+import io.capstan.cql.type.Numbers;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a statement or batch with `IF`: checks its conditions and writes its cells in one step of
 /// the partition. If a condition does not hold, the result shows what was there.

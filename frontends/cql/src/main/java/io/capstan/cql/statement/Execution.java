@@ -1,16 +1,16 @@
 package io.capstan.cql.statement;
 
 import io.capstan.core.Bytes;
-import java.util.function.Consumer;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.Level;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.store.RowStore;
 import io.capstan.cql.store.RowVisitor;
-import io.capstan.cql.term.Scope;
 import io.capstan.cql.store.StoreOutcome;
-import io.capstan.cql.schema.Table;
+import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Values;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a statement: the client's options, what the statement may use, and where its answer
 /// goes.

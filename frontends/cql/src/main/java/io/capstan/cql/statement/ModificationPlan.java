@@ -1,35 +1,36 @@
 package io.capstan.cql.statement;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import io.capstan.cql.schema.Column;
-import java.util.Comparator;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
 import io.capstan.cql.error.CqlException;
-import io.capstan.cql.row.ElementCells;
 import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.row.ElementCells;
+import io.capstan.cql.row.Storage;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Schema;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.store.StoredTable;
 import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.term.Markers;
+import io.capstan.cql.term.Scope;
+import io.capstan.cql.term.Term;
+import io.capstan.cql.term.TermCompiler;
+import io.capstan.cql.type.Scalar;
+import io.capstan.cql.where.Where;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.capstan.cql.term.Markers;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.schema.Schema;
-import io.capstan.cql.term.Scope;
-import io.capstan.cql.syntax.Statement;
-import io.capstan.cql.row.Storage;
-import io.capstan.cql.store.StoredTable;
-import java.util.stream.Stream;
-import io.capstan.cql.schema.Table;
-import io.capstan.cql.term.Term;
-import io.capstan.cql.term.TermCompiler;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.capstan.cql.where.Where;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.core.access.Grant;
-import io.capstan.core.access.Privilege;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An `INSERT`, `UPDATE` or `DELETE`. [Write] binds it to its values.
 public final class ModificationPlan implements Plan {

@@ -1,9 +1,9 @@
 package io.capstan.cql.statement;
 
-import java.util.List;
-import io.capstan.cql.row.Storage;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.cql.row.Storage;
+import java.util.List;
 
 /// A statement that reads or writes rows, checked against the schema.
 public sealed interface Plan permits SelectPlan, ModificationPlan, BatchPlan {

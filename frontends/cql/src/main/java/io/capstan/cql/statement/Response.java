@@ -1,10 +1,10 @@
 package io.capstan.cql.statement;
 
 import io.capstan.core.Bytes;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.term.Slot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a statement.
 public sealed interface Response {

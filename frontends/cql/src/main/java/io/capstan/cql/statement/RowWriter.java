@@ -1,17 +1,17 @@
 package io.capstan.cql.statement;
 
-import java.util.ArrayList;
-import io.capstan.core.cell.Cells;
-import java.util.stream.Stream;
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
-import io.capstan.cql.schema.Column;
+import io.capstan.core.cell.Cells;
 import io.capstan.cql.row.ElementCells;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.row.RowValues;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.term.Scope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the cells of one statement to one row. `present` is the row as it was read, if it was.
 record RowWriter(

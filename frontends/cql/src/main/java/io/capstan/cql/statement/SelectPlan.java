@@ -1,24 +1,25 @@
 package io.capstan.cql.statement;
 
-import java.util.ArrayList;
-import io.capstan.cql.schema.Column;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import io.capstan.cql.term.Markers;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.schema.Schema;
-import io.capstan.cql.syntax.Statement;
-import io.capstan.cql.row.Storage;
-import io.capstan.cql.store.StoredTable;
-import io.capstan.cql.schema.Table;
-import io.capstan.cql.term.Term;
-import io.capstan.cql.term.TermCompiler;
-import java.util.TreeSet;
-import io.capstan.cql.where.Where;
 import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.cql.row.Storage;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Schema;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.store.StoredTable;
+import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.term.Markers;
+import io.capstan.cql.term.Term;
+import io.capstan.cql.term.TermCompiler;
+import io.capstan.cql.type.Scalar;
+import io.capstan.cql.where.Where;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// A `SELECT`. [SelectRun] reads one page of it.
 public final class SelectPlan implements Plan {

@@ -1,27 +1,28 @@
 package io.capstan.cql.statement;
 
-import io.capstan.cql.error.ErrorKind;
-import io.capstan.cql.term.Aggregate;
-import java.util.ArrayList;
-import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
-import io.capstan.cql.schema.Column;
-import java.util.Comparator;
-import io.capstan.cql.error.CqlException;
-import io.capstan.cql.store.Level;
-import java.util.List;
-import io.capstan.cql.store.LiveRow;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.OrderedBytes;
-import java.util.function.Predicate;
-import io.capstan.cql.store.RowQuery;
-import io.capstan.cql.row.RowValues;
-import io.capstan.cql.store.RowVisitor;
-import io.capstan.cql.term.Scope;
-import io.capstan.cql.store.Slice;
-import io.capstan.cql.term.Term;
-import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
+import io.capstan.cql.error.CqlException;
+import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.row.RowValues;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.store.Level;
+import io.capstan.cql.store.LiveRow;
+import io.capstan.cql.store.RowQuery;
+import io.capstan.cql.store.RowVisitor;
+import io.capstan.cql.store.Slice;
+import io.capstan.cql.term.Aggregate;
+import io.capstan.cql.term.Scope;
+import io.capstan.cql.term.Term;
+import io.capstan.cql.type.OrderedBytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Reads one page of a `SELECT`: filters the rows of the store, groups them, and counts them
 /// against the limits.

@@ -1,21 +1,21 @@
 package io.capstan.cql.statement;
 
-import io.capstan.cql.term.Aggregate;
-import java.util.ArrayList;
-import io.capstan.cql.binary.BodyWriter;
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.Statement;
+import io.capstan.cql.term.Aggregate;
 import io.capstan.cql.term.JsonValues;
-import java.util.List;
-import java.util.Locale;
-import io.capstan.cql.type.Scalar;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Slot;
-import io.capstan.cql.syntax.Statement;
-import io.capstan.cql.schema.Table;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
+import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 
 /// The columns of a `SELECT`'s result, and how a row or a group of rows becomes their values.
 final class Selection {

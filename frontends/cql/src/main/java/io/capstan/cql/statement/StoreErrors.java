@@ -1,12 +1,13 @@
 package io.capstan.cql.statement;
 
-import java.util.List;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.store.Level;
 import io.capstan.cql.store.StoreOutcome;
-import static io.capstan.cql.error.CqlException.invalid;
+import java.util.List;
 
 /// The store's failures as errors of the protocol. An unknown outcome is always a timeout.
 public final class StoreErrors {

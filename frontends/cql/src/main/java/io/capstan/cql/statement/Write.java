@@ -2,13 +2,13 @@ package io.capstan.cql.statement;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
-import java.util.function.Function;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.row.RowValues;
-import io.capstan.cql.term.Scope;
+import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.store.Slice;
+import io.capstan.cql.term.Scope;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A modification with its values: the partitions and rows that it names, and its cells for them.
 final class Write {

@@ -1,20 +1,21 @@
 package io.capstan.cql.statement;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import java.util.function.Function;
+import io.capstan.cql.row.RowValues;
 import io.capstan.cql.store.Level;
+import io.capstan.cql.store.PartitionUpdate;
+import io.capstan.cql.store.RowQuery;
+import io.capstan.cql.store.RowVisitor;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.store.PartitionUpdate;
-import io.capstan.cql.store.RowQuery;
-import io.capstan.cql.row.RowValues;
-import io.capstan.cql.store.RowVisitor;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs modifications without conditions: reads the rows that changes of lists need, and then
 /// writes all at once.

@@ -1,10 +1,10 @@
 package io.capstan.cql.syntax;
 
-import java.util.stream.Collectors;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
+import java.util.List;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A term or a selector. `toString` gives the name of a selected column without an alias.
 public sealed interface Expression {

@@ -1,7 +1,8 @@
 package io.capstan.cql.syntax;
 
-import org.jspecify.annotations.Nullable;
 import static io.capstan.cql.error.CqlException.invalid;
+
+import org.jspecify.annotations.Nullable;
 
 /// The name of a table, type or index. Without a keyspace, none was given or in use.
 public record QualifiedName(@Nullable String keyspace, String name) {

@@ -1,9 +1,9 @@
 package io.capstan.cql.syntax;
 
-import java.util.stream.Collectors;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A type as it is written.
 public sealed interface TypeName {

@@ -1,23 +1,24 @@
 package io.capstan.cql.system;
 
-import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.ddl.Description;
-import io.capstan.cql.type.Identifiers;
-import io.capstan.cql.schema.Keyspace;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.syntax.QualifiedName;
-import io.capstan.cql.statement.Response;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.schema.Schema;
-import io.capstan.cql.term.Slot;
-import io.capstan.cql.syntax.Statement;
-import java.util.stream.Stream;
-import io.capstan.cql.schema.Table;
 import static io.capstan.cql.error.CqlException.invalid;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
+import io.capstan.cql.ddl.Description;
+import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.schema.Schema;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.statement.Response;
+import io.capstan.cql.syntax.QualifiedName;
+import io.capstan.cql.syntax.Statement;
 import io.capstan.cql.syntax.Statement.Subject;
+import io.capstan.cql.term.Slot;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Identifiers;
+import io.capstan.cql.type.Scalar;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Answers `DESCRIBE`, in one page.
 public final class Describing {

@@ -1,16 +1,16 @@
 package io.capstan.cql.system;
 
-import io.capstan.cql.type.Addresses;
-import java.util.ArrayList;
 import io.capstan.core.Bytes;
+import io.capstan.core.id.ClusterId;
+import io.capstan.cql.schema.Keys;
+import io.capstan.cql.type.Addresses;
+import io.capstan.cql.type.Uuids;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.cluster.GatewayKind;
-import io.capstan.cql.schema.Keys;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Uuids;
-import io.capstan.core.id.ClusterId;
 
 /// A node that serves CQL, as drivers see it.
 ///

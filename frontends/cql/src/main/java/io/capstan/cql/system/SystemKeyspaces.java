@@ -1,16 +1,16 @@
 package io.capstan.cql.system;
 
 import io.capstan.core.Bytes;
-import java.util.Collections;
+import io.capstan.cql.ddl.TableCreation;
 import io.capstan.cql.parser.CqlParser;
-import io.capstan.cql.syntax.Definition;
 import io.capstan.cql.schema.Keyspace;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.type.Uuids;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import io.capstan.cql.ddl.TableCreation;
 import java.util.TreeMap;
 import java.util.UUID;
-import io.capstan.cql.type.Uuids;
 
 /// The definitions of the system tables, with Cassandra 5's columns.
 public final class SystemKeyspaces {

@@ -1,23 +1,24 @@
 package io.capstan.cql.system;
 
-import java.util.ArrayList;
+import static java.util.Objects.requireNonNull;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.Cells;
-import io.capstan.cql.schema.Column;
-import io.capstan.cql.type.CqlType;
 import io.capstan.cql.row.ElementCells;
-import io.capstan.cql.type.Elements;
+import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Keys;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.LiveRow;
-import java.util.Map;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Elements;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.ScalarText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
-import io.capstan.cql.schema.Table;
-import static java.util.Objects.requireNonNull;
 
 /// A row of a system table while it is built. Columns that the table lacks are ignored.
 final class SystemRow {

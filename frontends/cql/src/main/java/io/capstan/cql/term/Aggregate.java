@@ -1,15 +1,15 @@
 package io.capstan.cql.term;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import io.capstan.core.Bytes;
 import io.capstan.cql.type.CqlType;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.OrderedBytes;
-import java.math.RoundingMode;
 import io.capstan.cql.type.Scalar;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The running state of `count`, `min`, `max`, `sum` or `avg`. All of them skip nulls.
 public final class Aggregate {

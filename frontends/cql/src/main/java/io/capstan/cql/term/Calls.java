@@ -1,21 +1,22 @@
 package io.capstan.cql.term;
 
-import java.util.stream.Collectors;
-import io.capstan.cql.schema.Keys;
-import io.capstan.cql.schema.Column;
-import io.capstan.cql.schema.Table;
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Keys;
+import io.capstan.cql.schema.Table;
+import io.capstan.cql.syntax.Expression;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Resolves one call of a function, and has the functions whose types follow their arguments.
 final class Calls {

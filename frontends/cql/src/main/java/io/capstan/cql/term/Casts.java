@@ -1,16 +1,17 @@
 package io.capstan.cql.term;
 
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import io.capstan.cql.type.CqlType;
 import io.capstan.cql.syntax.Expression;
-import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.ScalarText;
 import io.capstan.cql.type.Temporals;
-import java.util.function.UnaryOperator;
 import io.capstan.cql.type.Uuids;
-import static io.capstan.cql.error.CqlException.invalid;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// `CAST (value AS type)`.
 final class Casts {

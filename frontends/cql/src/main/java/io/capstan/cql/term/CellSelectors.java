@@ -1,19 +1,20 @@
 package io.capstan.cql.term;
 
-import io.capstan.cql.schema.Column;
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.core.Bytes;
-import java.util.Comparator;
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.syntax.Expression;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.type.Scalar;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles `writetime`, `maxwritetime` and `ttl`. For a column of many cells, the first and the
 /// last give a list.

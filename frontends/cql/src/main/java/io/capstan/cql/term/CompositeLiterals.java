@@ -1,18 +1,19 @@
 package io.capstan.cql.term;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.Expression.*;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.syntax.Expression.*;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles the literal of a collection, tuple, user type or vector for what receives it.
 final class CompositeLiterals {

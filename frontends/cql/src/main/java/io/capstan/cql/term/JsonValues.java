@@ -1,29 +1,30 @@
 package io.capstan.cql.term;
 
-import java.util.UUID;
-import io.capstan.cql.schema.Column;
-import io.capstan.cql.schema.Table;
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import java.util.HexFormat;
 import io.capstan.cql.type.Identifiers;
+import io.capstan.cql.type.Numbers;
+import io.capstan.cql.type.Scalar;
+import io.capstan.cql.type.ScalarText;
+import io.capstan.serving.json.Json;
+import io.capstan.serving.json.MalformedJson;
+import io.capstan.serving.json.library.JsonText;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.type.Numbers;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.type.ScalarText;
 import java.util.StringJoiner;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.MalformedJson;
-import io.capstan.serving.json.library.JsonText;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Converts values from and to JSON, in Cassandra's spelling.
 public final class JsonValues {

@@ -1,15 +1,16 @@
 package io.capstan.cql.term;
 
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import java.math.BigInteger;
-import io.capstan.cql.type.CqlType;
 import io.capstan.cql.syntax.Expression;
-import org.jspecify.annotations.Nullable;
+import io.capstan.cql.syntax.Expression.Kind;
+import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.ScalarText;
+import java.math.BigInteger;
 import java.util.UUID;
-import static io.capstan.cql.error.CqlException.invalid;
-import io.capstan.cql.syntax.Expression.Kind;
+import org.jspecify.annotations.Nullable;
 
 /// Which types accept which constants, and the values of which other types.
 public final class Literals {

@@ -1,21 +1,22 @@
 package io.capstan.cql.term;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import java.util.Collections;
+import io.capstan.cql.syntax.Expression;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.Temporals;
 import io.capstan.cql.type.Uuids;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The functions `mask_null`, `mask_default`, `mask_replace`, `mask_inner`, `mask_outer` and
 /// `mask_hash`.

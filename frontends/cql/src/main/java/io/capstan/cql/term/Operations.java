@@ -1,26 +1,27 @@
 package io.capstan.cql.term;
 
-import java.math.BigInteger;
-import java.math.BigDecimal;
-import java.util.function.BinaryOperator;
-import io.capstan.cql.binary.BodyWriter;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import io.capstan.cql.type.CqlDuration;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
-import io.capstan.cql.type.CqlType;
-import java.time.DateTimeException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.syntax.Expression;
-import java.time.Instant;
-import java.util.List;
-import java.math.MathContext;
-import org.jspecify.annotations.Nullable;
+import io.capstan.cql.type.CqlDuration;
+import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Numbers;
-import java.math.RoundingMode;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.Temporals;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneOffset;
-import static io.capstan.cql.error.CqlException.invalid;
+import java.util.List;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The arithmetic operators. Whole numbers wrap around, as in Cassandra.
 public final class Operations {

@@ -1,15 +1,16 @@
 package io.capstan.cql.term;
 
-import java.time.DateTimeException;
+import static io.capstan.cql.error.CqlException.check;
 import static io.capstan.cql.error.CqlException.invalid;
-import java.util.ArrayList;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.type.CqlType;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Scalar;
+import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.UnaryOperator;
-import static io.capstan.cql.error.CqlException.check;
+import org.jspecify.annotations.Nullable;
 
 /// One signature of a function. If an argument is null or an empty number or time, so is the
 /// result.

@@ -1,23 +1,24 @@
 package io.capstan.cql.term;
 
-import java.util.ArrayList;
-import java.math.BigInteger;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import io.capstan.cql.type.CqlDuration;
 import io.capstan.cql.error.CqlException;
-import java.util.function.Function;
-import java.util.List;
+import io.capstan.cql.type.CqlDuration;
 import io.capstan.cql.type.Numbers;
-import java.math.RoundingMode;
 import io.capstan.cql.type.Scalar;
-import java.util.stream.Stream;
 import io.capstan.cql.type.Temporals;
-import java.util.function.UnaryOperator;
 import io.capstan.cql.type.Uuids;
 import io.capstan.cql.type.Validation;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// The functions whose signatures are fixed: those of time, UUIDs, blobs and mathematics.
 final class ScalarFunctions {

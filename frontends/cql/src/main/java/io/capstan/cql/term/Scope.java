@@ -1,11 +1,11 @@
 package io.capstan.cql.term;
 
-import java.util.Map;
-import io.capstan.cql.schema.Table;
-import io.capstan.cql.schema.Column;
 import io.capstan.core.Bytes;
+import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Table;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What terms read during one execution of a statement.

@@ -1,12 +1,13 @@
 package io.capstan.cql.term;
 
-import java.util.function.BinaryOperator;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.type.CqlType;
-import java.util.List;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.Scalar;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.List;
+import java.util.function.BinaryOperator;
 
 /// The three functions that compare vectors of floats. Like Cassandra's, they give 1 for equal unit
 /// vectors.

@@ -1,10 +1,11 @@
 package io.capstan.cql.term;
 
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.type.CqlType;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.Validation;
-import static io.capstan.cql.error.CqlException.invalid;
+import org.jspecify.annotations.Nullable;
 
 /// A value that is computed when its statement runs.
 public sealed interface Term {

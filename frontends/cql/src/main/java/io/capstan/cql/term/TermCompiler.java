@@ -1,21 +1,22 @@
 package io.capstan.cql.term;
 
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
+import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.schema.Table;
-import java.util.ArrayList;
-import io.capstan.core.Bytes;
+import io.capstan.cql.syntax.Expression;
+import io.capstan.cql.syntax.Expression.*;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import io.capstan.cql.syntax.Expression;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.type.Scalar;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
-import io.capstan.cql.syntax.Expression.*;
+import org.jspecify.annotations.Nullable;
 
 /// Turns the terms and selectors of a statement on one table into [Term]s.
 ///

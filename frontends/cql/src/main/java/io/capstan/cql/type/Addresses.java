@@ -1,13 +1,13 @@
 package io.capstan.cql.type;
 
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
 import io.capstan.cql.error.ErrorKind;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Parses and prints values of the type `inet`. It never looks up a name.
 public final class Addresses {

@@ -1,17 +1,18 @@
 package io.capstan.cql.type;
 
-import java.math.BigInteger;
+import static io.capstan.cql.error.CqlException.check;
+
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
-import java.util.EnumSet;
 import io.capstan.cql.error.ErrorKind;
+import java.math.BigInteger;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
-import static io.capstan.cql.error.CqlException.check;
+import org.jspecify.annotations.Nullable;
 
 /// A value of the type `duration`. Its three parts never have different signs.
 public record CqlDuration(long months, long days, long nanos) {

@@ -1,8 +1,8 @@
 package io.capstan.cql.type;
 
-import java.util.stream.Collectors;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// A type of CQL. `toString` gives it as CQL writes it.
 ///

@@ -1,15 +1,16 @@
 package io.capstan.cql.type;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
 import io.capstan.cql.error.ErrorKind;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import org.jspecify.annotations.Nullable;
 
 /// Takes apart and puts together the values of collections, tuples, user types and vectors.
 ///

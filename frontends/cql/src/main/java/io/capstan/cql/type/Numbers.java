@@ -1,9 +1,10 @@
 package io.capstan.cql.type;
 
+import static io.capstan.cql.error.CqlException.check;
+
+import io.capstan.core.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import io.capstan.core.Bytes;
-import static io.capstan.cql.error.CqlException.check;
 
 /// Converts between Java's numbers and the values of CQL's numeric types.
 public final class Numbers {

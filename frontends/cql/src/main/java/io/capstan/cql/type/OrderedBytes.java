@@ -1,15 +1,15 @@
 package io.capstan.cql.type;
 
-import java.util.ArrayList;
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
 import io.capstan.cql.error.ErrorKind;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes values so that their bytes sort as Cassandra sorts the values. This is a stored format:
 /// clustering keys and the keys of collections' cells have it.

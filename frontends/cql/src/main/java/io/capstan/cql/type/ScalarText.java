@@ -1,13 +1,14 @@
 package io.capstan.cql.type;
 
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
+import io.capstan.core.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import io.capstan.core.Bytes;
-import java.util.HexFormat;
 import java.time.LocalDate;
+import java.util.HexFormat;
 import java.util.UUID;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
 
 /// Converts scalars from and to text, for literals, JSON and casts.
 public final class ScalarText {

@@ -1,20 +1,21 @@
 package io.capstan.cql.type;
 
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Parses and prints timestamps, dates and times. A timestamp without a zone is in UTC.
 public final class Temporals {

@@ -1,14 +1,14 @@
 package io.capstan.cql.type;
 
-import io.capstan.core.Bytes;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.UUID;
-import static io.capstan.cql.error.CqlException.invalid;
 import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.capstan.core.Bytes;
 import java.nio.charset.CharacterCodingException;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the values that clients bind. Most types allow an empty value, as in Cassandra.
 public final class Validation {

@@ -1,25 +1,26 @@
 package io.capstan.cql.where;
 
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
-import java.util.Collections;
-import java.util.stream.Collectors;
 import io.capstan.cql.schema.Column;
-import io.capstan.cql.type.CqlType;
-import io.capstan.cql.type.Elements;
+import io.capstan.cql.schema.Table;
 import io.capstan.cql.syntax.Expression;
-import java.util.function.Function;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.capstan.cql.syntax.Operator;
 import io.capstan.cql.syntax.Relation;
-import io.capstan.cql.type.Scalar;
-import io.capstan.cql.schema.Table;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import io.capstan.cql.type.CqlType;
+import io.capstan.cql.type.Elements;
+import io.capstan.cql.type.Scalar;
 import io.capstan.cql.where.Restriction.Form;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles single relations, and checks which may stand together on a column.
 final class Relations {

@@ -1,24 +1,25 @@
 package io.capstan.cql.where;
 
-import java.util.ArrayList;
-import io.capstan.cql.binary.BodyWriter;
+import static io.capstan.cql.error.CqlException.check;
+import static io.capstan.cql.error.CqlException.invalid;
+
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
+import io.capstan.cql.row.Storage;
 import io.capstan.cql.schema.Column;
+import io.capstan.cql.schema.Index;
+import io.capstan.cql.syntax.Operator;
+import io.capstan.cql.term.Scope;
+import io.capstan.cql.term.Term;
 import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
-import io.capstan.cql.schema.Index;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.syntax.Operator;
 import io.capstan.cql.type.OrderedBytes;
-import java.util.function.Predicate;
 import io.capstan.cql.type.Scalar;
-import io.capstan.cql.term.Scope;
-import io.capstan.cql.row.Storage;
-import io.capstan.cql.term.Term;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
-import static io.capstan.cql.error.CqlException.invalid;
-import static io.capstan.cql.error.CqlException.check;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One relation with its terms compiled.
 ///

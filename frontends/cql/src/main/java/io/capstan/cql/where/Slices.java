@@ -1,13 +1,13 @@
 package io.capstan.cql.where;
 
-import java.util.ArrayList;
 import io.capstan.core.Bytes;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Keys;
-import java.util.List;
-import io.capstan.cql.term.Scope;
-import io.capstan.cql.store.Slice;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.store.Slice;
+import io.capstan.cql.term.Scope;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

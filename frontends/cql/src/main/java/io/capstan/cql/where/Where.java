@@ -1,29 +1,30 @@
 package io.capstan.cql.where;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
+import static io.capstan.cql.error.CqlException.check;
+
 import io.capstan.core.Bytes;
+import io.capstan.cql.row.Storage;
 import io.capstan.cql.schema.Column;
-import java.util.Comparator;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keys;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.capstan.cql.syntax.Operator;
-import java.util.function.Predicate;
-import io.capstan.cql.syntax.Relation;
-import io.capstan.cql.store.RowQuery;
-import io.capstan.cql.term.Scope;
-import io.capstan.cql.store.Slice;
-import io.capstan.cql.row.Storage;
-import io.capstan.cql.store.StoredTable;
 import io.capstan.cql.schema.Table;
+import io.capstan.cql.store.RowQuery;
+import io.capstan.cql.store.Slice;
+import io.capstan.cql.store.StoredTable;
+import io.capstan.cql.syntax.Operator;
+import io.capstan.cql.syntax.Relation;
+import io.capstan.cql.term.Scope;
 import io.capstan.cql.term.Term;
 import io.capstan.cql.term.TermCompiler;
-import java.util.TreeMap;
-import static io.capstan.cql.error.CqlException.check;
 import io.capstan.cql.where.Restriction.Form;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The restrictions of one statement. [#checkSelect] and [#checkModification] apply Cassandra's
 /// rules; the other methods say what to read or write.

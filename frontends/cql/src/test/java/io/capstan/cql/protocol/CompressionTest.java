@@ -1,11 +1,12 @@
 package io.capstan.cql.protocol;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class CompressionTest {
     private static String restore(Compression compression, String hex) {

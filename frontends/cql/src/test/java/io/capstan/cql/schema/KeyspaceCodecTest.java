@@ -1,17 +1,18 @@
 package io.capstan.cql.schema;
 
-import io.capstan.core.Bytes;
-import io.capstan.cql.parser.CqlParser;
-import io.capstan.cql.syntax.Definition;
-import io.capstan.cql.ddl.Definitions;
-import io.capstan.cql.ddl.Description;
-import java.util.HexFormat;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import io.capstan.cql.type.Uuids;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.cql.ddl.Definitions;
+import io.capstan.cql.ddl.Description;
+import io.capstan.cql.parser.CqlParser;
+import io.capstan.cql.syntax.Definition;
+import io.capstan.cql.type.Uuids;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 class KeyspaceCodecTest {
     private static final String VERSION_1 =

@@ -1,24 +1,25 @@
 package io.capstan.cql.session;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.cql.CqlGateway;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
-import io.capstan.cql.CqlGateway;
-import java.time.Duration;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.serving.cluster.GatewayKind;
-import java.util.List;
-import io.capstan.core.program.ShardPrograms;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Statements on simulated nodes. `scripts/live/cql-compared.sh` checks their details against
 /// Cassandra.

@@ -1,16 +1,17 @@
 package io.capstan.cql.session;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.cql.CqlGateway;
-import java.time.Duration;
 import io.capstan.cql.protocol.Frame;
 import io.capstan.serving.cluster.GatewayKind;
-import io.capstan.core.program.ShardPrograms;
-import java.util.SplittableRandom;
-import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

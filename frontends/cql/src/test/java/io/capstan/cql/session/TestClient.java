@@ -1,16 +1,16 @@
 package io.capstan.cql.session;
 
-import java.util.ArrayList;
+import io.capstan.core.Bytes;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
-import io.capstan.core.Bytes;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
-import java.util.List;
-import java.util.stream.Stream;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// A connection to a simulated node, whose calls wait for their answers.
 final class TestClient {

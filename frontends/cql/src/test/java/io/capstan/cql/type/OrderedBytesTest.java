@@ -1,12 +1,13 @@
 package io.capstan.cql.type;
 
-import java.util.Arrays;
-import io.capstan.cql.binary.BodyWriter;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.capstan.core.Bytes;
+import io.capstan.cql.binary.BodyWriter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

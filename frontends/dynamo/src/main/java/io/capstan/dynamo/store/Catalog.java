@@ -1,7 +1,5 @@
 package io.capstan.dynamo.store;
 
-import io.capstan.serving.cluster.Cluster;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -17,6 +15,7 @@ import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.Cluster;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

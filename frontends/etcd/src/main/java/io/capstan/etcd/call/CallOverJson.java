@@ -1,7 +1,5 @@
 package io.capstan.etcd.call;
 
-import io.capstan.serving.json.library.JsonText;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
@@ -13,6 +11,7 @@ import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.json.Json;
 import io.capstan.serving.json.MalformedJson;
+import io.capstan.serving.json.library.JsonText;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

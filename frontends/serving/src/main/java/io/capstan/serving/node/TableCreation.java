@@ -1,7 +1,6 @@
 package io.capstan.serving.node;
 
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
@@ -9,6 +8,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;

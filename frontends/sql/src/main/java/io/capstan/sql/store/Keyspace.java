@@ -1,8 +1,8 @@
 package io.capstan.sql.store;
 
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.shard.Partitioning;
 
 /// A key-value table.

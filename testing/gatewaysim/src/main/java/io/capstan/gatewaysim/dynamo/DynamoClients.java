@@ -1,6 +1,5 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.sim.gateway.HttpCall;
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.dynamo.DynamoGateway;
@@ -9,6 +8,7 @@ import io.capstan.serving.http.Header;
 import io.capstan.serving.json.Json;
 import io.capstan.serving.json.library.JsonText;
 import io.capstan.sim.gateway.GatewayNodes;
+import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.dynamo.table.Slots;

@@ -1,7 +1,5 @@
 package io.capstan.gatewaysim.etcd;
 
-import io.capstan.sim.gateway.HttpCall;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.etcd.EtcdGateway;
@@ -12,6 +10,7 @@ import io.capstan.etcd.message.Status;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayNodes;
+import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;
 import java.time.Duration;

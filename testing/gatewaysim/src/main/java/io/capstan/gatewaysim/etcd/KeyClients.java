@@ -1,10 +1,9 @@
 package io.capstan.gatewaysim.etcd;
 
-import io.capstan.etcd.message.KeyValue;
-
 import io.capstan.core.Bytes;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
 import io.capstan.gatewaysim.etcd.EtcdClients.Reply;

@@ -1,14 +1,13 @@
 package io.capstan.gatewaysim.etcd;
 
-import io.capstan.etcd.message.Lease;
-import io.capstan.etcd.message.KeyValue;
-
 import io.capstan.core.Bytes;
 import io.capstan.etcd.message.Concurrency;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
+import io.capstan.etcd.message.Lease;
 import io.capstan.gatewaysim.etcd.EtcdClients.Reply;
 import io.capstan.sim.invariant.ViolationCollector;
 import java.util.Comparator;

@@ -1,8 +1,7 @@
 package io.capstan.gatewaysim.etcd;
 
-import io.capstan.etcd.message.KeyValue;
-
 import io.capstan.core.Bytes;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.sim.invariant.ViolationCollector;
 import java.util.ArrayList;

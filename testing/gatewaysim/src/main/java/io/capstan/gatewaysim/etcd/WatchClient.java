@@ -1,13 +1,12 @@
 package io.capstan.gatewaysim.etcd;
 
-import io.capstan.sim.gateway.HttpCall;
-import io.capstan.etcd.message.KeyValue;
-
 import io.capstan.etcd.message.Header;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.message.Watch.WatchResponse;
+import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.invariant.ViolationCollector;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package io.capstan.sim.program;
 
-import io.capstan.client.transaction.LockedRows;
 import io.capstan.client.Requests;
 import io.capstan.client.transaction.AsyncResult;
+import io.capstan.client.transaction.LockedRows;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
