@@ -12,6 +12,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalPorts;
+import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -110,7 +111,8 @@ class MetricsIT {
     void activityIsCountedUnderTheDocumentedNames() throws IOException {
         try (LocalCluster cluster =
                         LocalCluster.start(
-                                new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false));
+                                new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false)
+                                        .withGateways());
                 CapstanClient client =
                         new CapstanClient(
                                 cluster.entries().stream()
@@ -142,6 +144,15 @@ class MetricsIT {
                             sum(cluster, "capstan_replication_is_leader", "") == 13
                                     && sum(cluster, "capstan_shard_led", "") == 13
                                     && sum(cluster, "capstan_replication_follower_lag", "") == 0);
+            describeLimitsThroughDynamoDb(cluster);
+            until(
+                    "the gateway's request is counted",
+                    () ->
+                            sum(
+                                            cluster,
+                                            "capstan_gateway_request_duration_seconds_count",
+                                            "\"DescribeLimits\"")
+                                    == 1);
             SortedSet<String> exported = new TreeSet<>();
             cluster.entries().forEach(node -> exported.addAll(names(page(node))));
             assertThat(documented()).containsAll(exported);
@@ -233,5 +244,20 @@ class MetricsIT {
                 () -> System.nanoTime() - done > 2 * LatestStatus.INTERVAL_NANOS);
         double after = sum(cluster, "capstan_host_turns_total", "");
         return (after - before) * 1e9 / (System.nanoTime() - begun);
+    }
+
+    private void describeLimitsThroughDynamoDb(LocalCluster cluster) {
+        URI port =
+                URI.create("http://" + cluster.gatewayAddresses(GatewayKind.DYNAMODB).getFirst());
+        HttpRequest request =
+                HttpRequest.newBuilder(port)
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .header("Content-Type", "application/x-amz-json-1.0")
+                        .header("X-Amz-Target", "DynamoDB_20120810.DescribeLimits")
+                        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                        .build();
+        HttpResponse<String> answer =
+                http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
 }

@@ -84,6 +84,21 @@ public final class Deferred<T> {
         return then(found -> of(next.apply(found)));
     }
 
+    /// Runs `cleanUp` when this has ended in any way, before its result goes on.
+    Deferred<T> always(Runnable cleanUp) {
+        Deferred<T> result = new Deferred<>();
+        whenDone(
+                found -> {
+                    cleanUp.run();
+                    result.complete(found);
+                },
+                why -> {
+                    cleanUp.run();
+                    result.fail(why);
+                });
+        return result;
+    }
+
     /// Handles an error of the API. Other exceptions are defects, and pass.
     public Deferred<T> recover(Function<ApiException, Deferred<T>> handler) {
         Deferred<T> result = new Deferred<>();

@@ -1,7 +1,11 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.PolicyCheck;
 import io.capstan.dynamo.table.Slots;
 import io.capstan.dynamo.value.ApiException;
+import io.capstan.node.Protocols;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,14 +48,27 @@ public final class PolicyTags {
                 throw ApiException.unsupported("The tag " + PREFIX + option);
         if (!options.getOrDefault("conflict", "lww").equals("lww"))
             throw ApiException.unsupported("A capstan:conflict other than lww");
-        if (options.getOrDefault("replication", "raft").equals("raft")
-                && !options.containsKey("floor"))
-            options.putIfAbsent("consistency", "read_your_writes");
-        if (List.of("quorum", "multi_primary").contains(options.getOrDefault("replication", "")))
-            options.putIfAbsent("conflict", "lww");
+        if (needsConflictRule(options)) options.put("conflict", "lww");
         options.putIfAbsent(
                 "shards", Integer.toString(Math.min(DEFAULT_SHARDS, slots(tags).count())));
         options.put("partitioning", "prefix");
+        if (defaultsToReadYourWrites(options)) options.put("consistency", "read_your_writes");
         return options;
+    }
+
+    private static boolean needsConflictRule(SortedMap<String, String> options) {
+        return Protocols.REGISTRY.withOption("conflict").stream()
+                .anyMatch(rules -> rules.name().equals(options.get("replication")));
+    }
+
+    /// Reads without `ConsistentRead` need no leader, unless a tag has chosen their level or a
+    /// floor. Tables without transactions keep their protocol's default.
+    private static boolean defaultsToReadYourWrites(SortedMap<String, String> options) {
+        if (options.containsKey("consistency") || options.containsKey("consistency_floor"))
+            return false;
+        SortedMap<String, String> policy = new TreeMap<>(options);
+        policy.keySet().removeAll(List.of(Placement.PLACES, Placement.LEADER_PREFERENCE));
+        return Protocols.REGISTRY.parse(policy) instanceof PolicyCheck.Accepted accepted
+                && accepted.policy().has(Trait.TRANSACTIONS);
     }
 }

@@ -110,10 +110,8 @@ public final class Sweeper {
         return Deferred.all(
                         table.rules().slots().prefixes(),
                         slot -> sweep(table, slot).recover(_ -> Deferred.done()))
-                .map(_ -> {
-                    running.remove(table.name());
-                    return false;
-                });
+                .always(() -> running.remove(table.name()))
+                .map(_ -> false);
     }
 
     /// Any replica may say whether there is work: the next sweep finds what it did not know yet.

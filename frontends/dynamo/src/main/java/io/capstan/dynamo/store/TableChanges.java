@@ -69,12 +69,8 @@ public final class TableChanges {
                                         found.isEmpty() || found.get().isSettled()
                                                 ? Deferred.of(true)
                                                 : step(found.get()).map(_ -> false)))
-                .whenDone(
-                        _ -> running.remove(name),
-                        failure -> {
-                            running.remove(name);
-                            storage.reportIfDefect(failure);
-                        });
+                .always(() -> running.remove(name))
+                .whenDone(_ -> {}, storage::reportIfDefect);
     }
 
     private Deferred<Optional<TableDefinition>> step(TableDefinition definition) {
