@@ -9,15 +9,17 @@ import io.capstan.core.locality.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// Says which nodes are better for the replicas of one of a table's shards. New tables, drains,
 /// healing, removals, changes of the number of replicas and the balancer all ask it.
 ///
 /// It ranks sets of nodes by a cost. Each line counts only where those above are equal:
 /// 1. replicas outside the placement of the table, or of the shard's entry in a directory
-/// 2. pairs of replicas in one region
-/// 3. pairs of replicas in one zone
-/// 4. no replica where the table wants its leaders
+/// 2. replicas beyond the declared count of their region
+/// 3. pairs of replicas in one region
+/// 4. pairs of replicas in one zone
+/// 5. no replica where the table wants its leaders
 ///
 /// Counting pairs makes the most even spread the cheapest: five replicas in three regions have two
 /// pairs as 2+2+1, and three as 3+1+1. A node without a locality may be anywhere, so it forms a
@@ -45,6 +47,25 @@ public record PlacementRule(Localities localities, Placement placement) {
         return placement.allows(node, localities);
     }
 
+    /// Whether `to` may take over from `from`. A region gets no more than its declared count: the
+    /// replica waits for a node in its own region instead.
+    public boolean allowsMove(List<NodeId> holders, NodeId from, NodeId to) {
+        return allows(to) && surplus(afterMove(holders, from, to)) <= surplus(holders);
+    }
+
+    /// Whether the region of `node` has fewer than its declared count among the `others`.
+    public boolean needsAlso(List<NodeId> others, NodeId node) {
+        return surplus(Stream.concat(others.stream(), Stream.of(node)).toList()) == surplus(others);
+    }
+
+    private int surplus(List<NodeId> holders) {
+        return placement.surplus(holders.stream().map(localities::of).toList());
+    }
+
+    private static List<NodeId> afterMove(List<NodeId> holders, NodeId from, NodeId to) {
+        return holders.stream().map(node -> node.equals(from) ? to : node).toList();
+    }
+
     public boolean prefersAsLeader(NodeId node) {
         return placement.prefersAsLeader(localities.of(node));
     }
@@ -64,18 +85,20 @@ public record PlacementRule(Localities localities, Placement placement) {
                 if (one.mayShareZone(other)) inZone++;
             }
         }
-        return ((outside * WEIGHT + inRegion) * WEIGHT + inZone) * 2 + (canLead ? 0 : 1);
+        long misplaced = outside * WEIGHT + placement.surplus(all);
+        return ((misplaced * WEIGHT + inRegion) * WEIGHT + inZone) * 2 + (canLead ? 0 : 1);
     }
 
     /// The cost once the replica on `from` has moved to `to`.
     public long costAfterMove(List<NodeId> holders, NodeId from, NodeId to) {
-        return cost(holders.stream().map(node -> node.equals(from) ? to : node).toList());
+        return cost(afterMove(holders, from, to));
     }
 
     /// The best successors of the replica on `from`, in the order of `candidates`; empty if the
     /// placement allows none.
     public List<NodeId> bestSuccessors(List<NodeId> holders, NodeId from, List<NodeId> candidates) {
-        List<NodeId> allowed = candidates.stream().filter(this::allows).toList();
+        List<NodeId> allowed =
+                candidates.stream().filter(to -> allowsMove(holders, from, to)).toList();
         if (isIndifferent()) return allowed;
         long lowest =
                 allowed.stream().mapToLong(to -> costAfterMove(holders, from, to)).min().orElse(0);

@@ -12,8 +12,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -165,12 +166,15 @@ public final class Keyspaces {
                             name, policy, options.containsKey("consistency"));
             boolean grows =
                     !options.containsKey("replicas")
-                            && policy.has(Trait.ONE_ORDER)
                             && policy.replicas() < TablePolicy.DEFAULT.replicas();
+            var placements = new ClusterPlacements(client);
+            SortedMap<String, String> placed =
+                    grows
+                            ? placements.withDeclared(placement.options(), DeclaredReplicas.DEFAULT)
+                            : placement.options();
             if (directory.isPresent())
-                new Directories(client).create(table, placement.options(), directory.get());
-            else if (!placement.isNone())
-                new ClusterPlacements(client).create(table, placement.options());
+                new Directories(client).create(table, placed, directory.get());
+            else if (!placement.isNone()) placements.create(table, placed);
             else if (grows) new ClusterJobs(client).createGrowing(table);
             else client.createTable(table);
         } catch (CapstanException failure) {

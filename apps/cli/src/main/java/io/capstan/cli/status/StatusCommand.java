@@ -66,6 +66,7 @@ public final class StatusCommand implements Callable<Integer> {
                                                     tables,
                                                     removals,
                                                     jobs,
+                                                    ReplicaNotices.of(map),
                                                     localities)
                                             .json()
                                     : new StatusFormatter(
@@ -73,8 +74,9 @@ public final class StatusCommand implements Callable<Integer> {
                                                     SqlTableNames.renamed(client, tables),
                                                     removals,
                                                     jobs,
+                                                    ReplicaNotices.of(map),
                                                     localities)
-                                            .lines(map.shards(), map.nodes());
+                                            .lines();
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;
                 });

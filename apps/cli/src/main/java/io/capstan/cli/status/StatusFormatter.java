@@ -3,7 +3,6 @@ package io.capstan.cli.status;
 import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.job.RemovalFormatter;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.server.health.ClusterProblems;
@@ -22,15 +21,18 @@ record StatusFormatter(
         List<TableEntry> tables,
         RemovalFormatter removals,
         JobNotices jobs,
+        ReplicaNotices replicas,
         LocalityColumn localities) {
     /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
-    List<String> lines(List<ShardDescriptor> shards, List<NodeEntry> nodes) {
+    List<String> lines() {
+        List<ShardDescriptor> shards = replicas.shards();
         List<String> lines = new ArrayList<>();
         lines.add("cluster " + report.cluster());
         lines.add(report.version().line());
         lines.addAll(ClusterProblems.of(report).problems());
         lines.addAll(OverloadReport.lines(report));
-        lines.addAll(jobs.advice(report, shards, nodes));
+        lines.addAll(jobs.advice(report, shards, replicas.nodes()));
+        lines.addAll(replicas.lines(tables));
         lines.add(FaultTolerance.describe(report, tables, shards));
         lines.add("");
         TextTable nodeRows =
@@ -40,7 +42,7 @@ record StatusFormatter(
                     localities.row(
                             node.name(),
                             node.address(),
-                            Integer.toString(node.replicas()),
+                            Long.toString(replicasOn(node)),
                             Long.toString(node.leads()),
                             report.state(node)));
         lines.addAll(nodeRows.lines());
@@ -70,6 +72,10 @@ record StatusFormatter(
         lines.add("");
         lines.addAll(shardLines());
         return lines;
+    }
+
+    private long replicasOn(ClusterReport.Node node) {
+        return node.isAlive() ? node.replicas() : replicas.replicasOn(node.name());
     }
 
     private List<String> shardLines() {
@@ -113,6 +119,7 @@ record StatusFormatter(
             node.overload().refusals().forEach(some -> lines.add(json(node, some)));
         lines.addAll(removals.json());
         lines.addAll(jobs.json());
+        lines.addAll(replicas.json(tables));
         return lines;
     }
 
@@ -120,7 +127,7 @@ record StatusFormatter(
         return new JsonObject()
                 .put("node", node.name())
                 .put("address", node.address())
-                .put("replicas", node.replicas())
+                .put("replicas", replicasOn(node))
                 .put("leads", node.leads())
                 .putAll(localities.fields(node.name()))
                 .put("state", report.state(node))

@@ -5,6 +5,7 @@ import io.capstan.core.Internal;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -22,7 +23,7 @@ public final class JobKeys {
     public static final Bytes JOBS = Bytes.utf8("task/");
     public static final Bytes CLAIMS = Bytes.utf8("claim/");
     public static final Bytes DRAINED = Bytes.utf8("drained/");
-    public static final Bytes GROWING = Bytes.utf8("growing/");
+    public static final Bytes GROWING = DeclaredReplicas.DEFAULT_PREFIX;
     public static final Bytes SETTINGS = Bytes.utf8("setting/");
 
     private JobKeys() {}

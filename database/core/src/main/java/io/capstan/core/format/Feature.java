@@ -118,7 +118,23 @@ public enum Feature {
     /// Tables with `conflict=cells`. An older node could not merge their rows.
     CELLS(13),
     /// The tables and access keys of the gateways for DynamoDB, CQL and etcd.
-    GATEWAYS(13);
+    GATEWAYS(13),
+    /// The replicas that were asked for a table, with counts by region. An older node would move
+    /// replicas against them.
+    DECLARED_REPLICAS(14),
+    /// Puts of cells that only ask for room, or were promised it. An older node would refuse their
+    /// context.
+    PROMISED_CELLS(14),
+    /// The rows with which a restore or recovery makes a gateway's numbers leap. An older replica
+    /// would go on counting.
+    HISTORY_EPOCHS(14),
+    /// Puts which declare that they free space. An older node would refuse their context.
+    FREEING_PUTS(14),
+    /// The cluster's settings in a backup. An older program could not read its manifest.
+    SAVED_SETTINGS(14),
+    /// The rows to which a CRDT moves the ids of its updates. An older node could not decode its
+    /// state.
+    UPDATE_ARCHIVES(14);
 
     private final int since;
 

@@ -6,6 +6,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.id.NodeId;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +17,9 @@ import java.util.TreeMap;
 public record Localities(SortedMap<NodeId, Locality> byNode) {
     public static final Bytes PREFIX = Bytes.utf8("locality/");
     public static final Localities NONE = new Localities(new TreeMap<>());
+
+    /// As in `CatalogKeys`, whose package depends on this one.
+    private static final Bytes MEMBERS = Bytes.utf8("node/");
 
     public Localities {
         byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
@@ -34,6 +38,15 @@ public record Localities(SortedMap<NodeId, Locality> byNode) {
                             instanceof ParseResult.Value<Locality>(Locality its))
                 byNode.put(new NodeId(row.getKey().longAt(PREFIX.length())), its);
         return new Localities(byNode);
+    }
+
+    /// One for each member of the cluster, from rows of the system table.
+    public static List<Locality> ofMembers(SortedMap<Bytes, Bytes> rows) {
+        Localities all = in(rows);
+        return rows.subMap(MEMBERS, MEMBERS.prefixEnd()).keySet().stream()
+                .filter(key -> key.length() == MEMBERS.length() + Long.BYTES)
+                .map(key -> all.of(new NodeId(key.longAt(MEMBERS.length()))))
+                .toList();
     }
 
     public Locality of(NodeId node) {

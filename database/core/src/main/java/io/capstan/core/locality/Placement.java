@@ -21,9 +21,14 @@ import java.util.stream.Collectors;
 ///   anywhere.
 /// - `nodes`: instead of places, the only nodes that may hold replicas, with their names. Only an
 ///   entry of a directory has them.
+/// - `replicasByRegion`: the counts of the table's [DeclaredReplicas], if they apply. They are not
+///   among its options.
 @Internal
 public record Placement(
-        List<Locality> places, Locality leaderPreference, SortedMap<NodeId, String> nodes) {
+        List<Locality> places,
+        Locality leaderPreference,
+        SortedMap<NodeId, String> nodes,
+        SortedMap<String, Integer> replicasByRegion) {
     public static final Placement NONE = new Placement(List.of(), Locality.NONE);
     public static final Bytes PREFIX = Bytes.utf8("placement/");
 
@@ -41,17 +46,30 @@ public record Placement(
     }
 
     public Placement(List<Locality> places, Locality leaderPreference) {
-        this(places, leaderPreference, new TreeMap<>());
+        this(places, leaderPreference, new TreeMap<>(), new TreeMap<>());
     }
 
     public static Bytes key(TableId table) {
         return PREFIX.concat(Bytes.ofLong(table.value()));
     }
 
-    /// From rows of the system table. A row that this version cannot read counts as missing.
+    /// From rows of the system table. A row that this version cannot read counts as missing. The
+    /// counts by region need the rows of the nodes too.
     public static Placement in(SortedMap<Bytes, Bytes> rows, TableId table) {
         Bytes row = rows.get(key(table));
-        return row == null ? NONE : parse(row.utf8());
+        Placement stored = row == null ? NONE : parse(row.utf8());
+        return DeclaredReplicas.in(rows, table)
+                .map(declared -> stored.withCountsOf(declared, rows))
+                .orElse(stored);
+    }
+
+    /// `rows`: those of the system table.
+    public Placement withCountsOf(DeclaredReplicas declared, SortedMap<Bytes, Bytes> rows) {
+        DeclaredReplicas applied =
+                declared.byRegion().isEmpty()
+                        ? declared
+                        : declared.among(Localities.ofMembers(rows));
+        return new Placement(places, leaderPreference, nodes, applied.byRegion());
     }
 
     /// Reads [#optionsText].
@@ -119,16 +137,16 @@ public record Placement(
     }
 
     public Placement withLeaderPreference(Locality next) {
-        return new Placement(places, next, nodes);
+        return new Placement(places, next, nodes, replicasByRegion);
     }
 
     public Placement onNodes(SortedMap<NodeId, String> only) {
-        return new Placement(List.of(), leaderPreference, only);
+        return new Placement(List.of(), leaderPreference, only, new TreeMap<>());
     }
 
     /// Whether it keeps replicas from any node.
     public boolean limitsReplicas() {
-        return !places.isEmpty() || !nodes.isEmpty();
+        return !places.isEmpty() || !nodes.isEmpty() || !replicasByRegion.isEmpty();
     }
 
     public boolean allows(NodeId node, Localities localities) {
@@ -139,7 +157,14 @@ public record Placement(
         return equals(NONE);
     }
 
+    /// How many of these replicas are beyond the count of their region.
+    public int surplus(List<Locality> holders) {
+        return replicasByRegion.isEmpty() ? 0 : DeclaredReplicas.surplus(replicasByRegion, holders);
+    }
+
     boolean allows(Locality node) {
+        if (!replicasByRegion.isEmpty()
+                && !replicasByRegion.containsKey(DeclaredReplicas.regionOf(node))) return false;
         for (Locality place : places) if (place.contains(node)) return true;
         return places.isEmpty();
     }
@@ -152,13 +177,18 @@ public record Placement(
     /// The options that are set, as [#with] reads them.
     public SortedMap<String, String> options() {
         SortedMap<String, String> options = new TreeMap<>();
-        if (!places.isEmpty()) options.put(PLACES, placesText());
+        if (!places.isEmpty()) options.put(PLACES, placesOption());
         if (!leaderPreference.isNone()) options.put(LEADER_PREFERENCE, leaderPreference.toString());
         return options;
     }
 
-    /// The places, or the nodes.
+    /// The places with the counts by region, or the nodes.
     public String placesText() {
+        if (replicasByRegion.isEmpty()) return placesOption();
+        return (placesOption() + " " + DeclaredReplicas.describe(replicasByRegion)).strip();
+    }
+
+    private String placesOption() {
         if (!nodes.isEmpty())
             return nodes.values().stream().sorted().collect(Collectors.joining(",", "nodes=", ""));
         return places.stream().map(Locality::toString).collect(Collectors.joining(","));
@@ -173,6 +203,8 @@ public record Placement(
 
     @Override
     public String toString() {
-        return nodes.isEmpty() ? optionsText() : (optionsText() + " " + placesText()).strip();
+        return nodes.isEmpty() && replicasByRegion.isEmpty()
+                ? optionsText()
+                : (optionsText() + " " + placesText()).strip();
     }
 }

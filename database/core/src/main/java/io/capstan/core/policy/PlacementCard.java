@@ -5,6 +5,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
@@ -27,6 +28,7 @@ public record PlacementCard(
         Placement placement,
         List<ShardDescriptor> allShards,
         Optional<Directory> directory,
+        Optional<DeclaredReplicas> declared,
         ProtocolRegistry protocols) {
     public PlacementCard(
             Localities localities,
@@ -41,6 +43,7 @@ public record PlacementCard(
                 placement,
                 allShards,
                 Optional.empty(),
+                Optional.empty(),
                 ProtocolRegistry.BUILT_IN);
     }
 
@@ -52,8 +55,22 @@ public record PlacementCard(
                 + lines();
     }
 
-    /// Each after a newline; empty in a cluster without localities.
+    /// Each after a newline; empty for a table that is as declared in a cluster without localities.
     public String lines() {
+        return difference()
+                        .or(() ->
+                                declared.filter(its -> !its.byRegion().isEmpty())
+                                        .map(DeclaredReplicas::toString))
+                        .map(text -> "\n" + GuaranteeCard.line("declared", text))
+                        .orElse("")
+                + localityLines();
+    }
+
+    private Optional<String> difference() {
+        return declared.flatMap(its -> its.difference(shardsOf(table), localities));
+    }
+
+    private String localityLines() {
         if (localities.isEmpty() && placement.isNone()) return "";
         Survival own = survival(table, policy);
         Survival system = survival(TableId.SYSTEM, TablePolicy.DEFAULT);
@@ -100,6 +117,10 @@ public record PlacementCard(
         SortedMap<String, Object> fields = new TreeMap<>(placement.options());
         directory.ifPresent(its -> fields.put("directory_entries", its.entries().size()));
         if (!placement.places().isEmpty()) fields.put("shards_outside_placement", shardsOutside());
+        declared.ifPresent(its -> {
+            fields.put(DeclaredReplicas.OPTION, its.total());
+            fields.put("has_declared_replicas", difference().isEmpty());
+        });
         if (localities.isEmpty()) return fields;
         fields.put("survives_zone", survival(table, policy).fatalZones().isEmpty());
         fields.put("survives_region", survival(table, policy).fatalRegions().isEmpty());

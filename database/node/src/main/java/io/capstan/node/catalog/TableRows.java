@@ -2,12 +2,12 @@ package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -23,11 +23,9 @@ public final class TableRows {
     /// Deletes them all, with the shards. The rows under its name, and those of its copies, stay.
     public static List<Mutation> removal(Catalog catalog, TableId table) {
         List<Bytes> keys = new ArrayList<>();
-        for (Bytes key :
-                List.of(
-                        CatalogKeys.policyChange(table),
-                        Placement.key(table),
-                        JobKeys.growing(table))) if (catalog.row(key).isPresent()) keys.add(key);
+        keys.addAll(List.of(CatalogKeys.policyChange(table), Placement.key(table)));
+        keys.addAll(DeclaredReplicas.keys(table));
+        keys.removeIf(key -> catalog.row(key).isEmpty());
         for (ShardDescriptor shard : catalog.shardsOf(table).values())
             keys.add(CatalogKeys.shard(shard.shard()));
         keys.addAll(BoundsRows.keysOf(catalog, table));

@@ -11,7 +11,6 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntry.Work;
 import io.capstan.core.catalog.JobEntryCodec;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.ReadPosition;
@@ -20,6 +19,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.LevelResolver;
@@ -138,7 +138,8 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.DirectoryChange change ->
                             new DirectoryRequests(catalog, now).of(change);
                     case AdminOperation.CreateGrowingTable create ->
-                            creation(create.table(), Placement.NONE).growing();
+                            creation(create.table(), Placement.NONE)
+                                    .declaring(DeclaredReplicas.DEFAULT);
                     case AdminOperation.CopyTable copy ->
                             new CopyStart(catalog, now, alive, this::nodesForNewTable).of(copy);
                     case AdminOperation.JobOperation job ->
@@ -146,7 +147,8 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.BoundsRequest bounds ->
                             new BoundsRequests(catalog, now).of(bounds);
                     case AdminOperation.AlterTable alter ->
-                            TableAlteration.of(catalog, alter, placementTargets().size(), alive);
+                            TableAlteration.of(
+                                    catalog, alter, NodeStates.takers(catalog).size(), alive);
                     case AdminOperation.DropTable(String name) ->
                             TableRemoval.of(catalog, name, now.hybrid());
                     case AdminOperation.StatisticsRequest _, AdminOperation.SagaRequest _ ->
@@ -196,8 +198,9 @@ public final class ClusterOperations implements CatalogActor {
                                     .or(() -> creationRefusal(create.placed()));
                     case AdminOperation.DirectoryChange change ->
                             DirectoryRequests.refusal(catalog, change);
-                    case AdminOperation.PlaceTable _ ->
-                            catalog.versionRefusal(Feature.REGIONS, "a placement");
+                    case AdminOperation.PlaceTable place ->
+                            catalog.versionRefusal(Feature.REGIONS, "a placement")
+                                    .or(() -> new Declarations(catalog).refusal(place));
                     case AdminOperation.CreateGrowingTable create ->
                             creationRefusal(create.table());
                     case AdminOperation.CopyTable _ ->
@@ -242,10 +245,12 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     private TableCreation creation(AdminOperation.CreatePlacedTable create) {
-        if (Placement.NONE.with(create.options())
-                instanceof ParseResult.Value<Placement>(Placement placement))
-            return creation(create.table(), placement);
-        throw Invariant.violation("%s was not refused", create);
+        var declarations = new Declarations(catalog);
+        if (!(declarations.placement(create.options())
+                instanceof ParseResult.Value<Placement>(Placement placement)))
+            throw Invariant.violation("%s was not refused", create);
+        TableCreation creation = creation(declarations.fitted(create), placement);
+        return Declarations.in(create.options()).map(creation::declaring).orElse(creation);
     }
 
     private TableCreation creation(AdminOperation.CreateTable create, Placement placement) {
@@ -262,17 +267,21 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreatePlacedTable create) {
-        return creationRefusal(create.table())
+        var declarations = new Declarations(catalog);
+        AdminOperation.CreateTable table = declarations.fitted(create);
+        return declarations
+                .refusal(create.options())
+                .or(() -> creationRefusal(table))
                 .or(() -> catalog.versionRefusal(Feature.REGIONS, "a placement"))
                 .or(() ->
                         new Placements(catalog)
                                 .refusal(
-                                        TableCreation.policyOf(create.table()).orElseThrow(),
-                                        Placement.NONE.with(create.options())));
+                                        TableCreation.policyOf(table).orElseThrow(),
+                                        declarations.placement(create.options())));
     }
 
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {
-        return TableCreation.refusal(catalog, create, placementTargets().size())
+        return TableCreation.refusal(catalog, create, NodeStates.takers(catalog).size())
                 .or(() -> new Placements(catalog).localQuorumRefusal(create.policy()));
     }
 
@@ -291,20 +300,19 @@ public final class ClusterOperations implements CatalogActor {
                         HybridTime.ZERO));
     }
 
-    /// The nodes that can hold a new table: a node that is being emptied gets no more replicas.
-    private List<NodeId> placementTargets() {
-        return catalog.nodes().stream()
-                .map(NodeEntry::id)
-                .filter(node -> NodeStates.takesReplicas(catalog, node))
-                .toList();
-    }
-
     /// The nodes that are not considered dead. Others are added only to reach the number of
     /// replicas: a shard that is placed on two dead nodes and a live one would never serve.
     private List<NodeId> nodesForNewTable(int replicas, Placement placement) {
         var rule = new PlacementRule(Localities.in(catalog.rows()), placement);
-        List<NodeId> targets = placementTargets().stream().filter(rule::allows).toList();
+        List<NodeId> targets = NodeStates.takers(catalog).stream().filter(rule::allows).toList();
         Predicate<NodeId> dead = node -> liveness.apply(node) == Liveness.DEAD;
+        if (!placement.replicasByRegion().isEmpty()) {
+            // A region needs its dead nodes only if the live ones are fewer than its count.
+            List<NodeId> chosen = new ArrayList<>(targets.stream().filter(dead.negate()).toList());
+            for (NodeId node : targets)
+                if (dead.test(node) && rule.needsAlso(chosen, node)) chosen.add(node);
+            if (chosen.size() >= replicas) return chosen;
+        }
         long live = targets.stream().filter(dead.negate()).count();
         return targets.stream()
                 .sorted(Comparator.comparing(dead::test))

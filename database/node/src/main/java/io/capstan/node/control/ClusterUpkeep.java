@@ -2,20 +2,13 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.ClusterSettings;
-import io.capstan.core.catalog.JobKeys;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.QuorumPolicy;
-import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -24,13 +17,12 @@ import io.capstan.node.control.job.NodeWatch;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The runner's work that has no job's row, because the catalog itself shows what is due: it
-/// resizes the [SystemGroup], advances policy changes ([PolicyChangeStep]), lets tables grow with
-/// the system group, adds missing spares ([SparePlacement]), and raises the cluster's version.
+/// resizes the [SystemGroup], advances policy changes ([PolicyChangeStep]), gives tables their
+/// declared replicas ([ReplicaReconciler]), adds missing spares ([SparePlacement]), and raises the
+/// cluster's version.
 final class ClusterUpkeep {
     private final Catalog catalog;
     private final NodeWatch nodes;
@@ -38,6 +30,7 @@ final class ClusterUpkeep {
     private final MemberChanges changes;
     private final PendingWrites writes;
     private final SystemGroup systemGroup;
+    private final ReplicaReconciler reconciler;
 
     ClusterUpkeep(
             Catalog catalog,
@@ -51,6 +44,7 @@ final class ClusterUpkeep {
         this.members = members;
         this.changes = changes;
         this.writes = writes;
+        reconciler = new ReplicaReconciler(catalog, nodes, writes);
         systemGroup = new SystemGroup(catalog, self, nodes::liveness, nodes::aliveFor);
     }
 
@@ -72,7 +66,7 @@ final class ClusterUpkeep {
 
     /// Whether something can become due without a change of the catalog.
     boolean isWaiting() {
-        return !systemGroup.isSettled() || !tablesToGrow().isEmpty();
+        return !systemGroup.isSettled() || reconciler.isWaiting();
     }
 
     void resizeSystemGroup(Turn turn) {
@@ -91,7 +85,7 @@ final class ClusterUpkeep {
 
     void advance(Turn turn) {
         for (PolicyChange change : catalog.runningPolicyChanges()) alter(turn, change);
-        for (TableEntry table : tablesToGrow()) grow(turn, table);
+        reconciler.advance(turn);
         addSpares(turn);
         raiseVersion(turn);
     }
@@ -116,32 +110,6 @@ final class ClusterUpkeep {
         List<Mutation> mutations = step.mutations(turn.now().hybrid());
         if (!mutations.isEmpty())
             writes.write(turn, subject, step.conditions(mutations), mutations);
-    }
-
-    /// The tables that have fewer replicas than usual only because the cluster was small.
-    private List<TableEntry> tablesToGrow() {
-        if (!ClusterSettings.of(catalog.rows()).balancing()
-                || systemGroup.shard().configuration().voters().size()
-                        < TablePolicy.DEFAULT.replicas()) return List.of();
-        return JobKeys.idsUnder(JobKeys.GROWING, catalog.rows()).stream()
-                .flatMap(id -> catalog.table(new TableId(id)).stream())
-                .toList();
-    }
-
-    /// Waits while the alteration would be refused, for example because a node is down.
-    private void grow(Turn turn, TableEntry table) {
-        Map<String, String> options = new TreeMap<>();
-        options.put("replicas", Integer.toString(TablePolicy.DEFAULT.replicas()));
-        if (!(Protocols.REGISTRY.alter(table.policy(), options)
-                instanceof PolicyCheck.Accepted grown)) return;
-        var alteration =
-                TableAlteration.of(
-                        catalog,
-                        new AdminOperation.AlterTable(table.name(), table.policy(), grown.policy()),
-                        ReplicaPlacement.candidates(catalog, nodes::isAlive, NodeId.NONE).size(),
-                        nodes::isAlive);
-        if (!alteration.mutations().isEmpty())
-            writes.write(turn, alteration.key(), alteration.conditions(), alteration.mutations());
     }
 
     private void addSpares(Turn turn) {

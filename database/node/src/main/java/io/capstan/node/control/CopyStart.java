@@ -132,6 +132,7 @@ record CopyStart(
                                 policy,
                                 ReplicaPlacement.candidates(catalog, alive, NodeId.NONE).size()))
                 .or(() -> TableCreation.prefixRefusal(catalog, policy))
+                .or(() -> new Declarations(catalog).refusalToAlter(table, policy))
                 .or(() -> new Placements(catalog).localQuorumRefusal(policy))
                 .or(() ->
                         new Placements(catalog)

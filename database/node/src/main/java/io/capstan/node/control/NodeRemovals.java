@@ -89,7 +89,11 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                     handsOver
                             ? Optional.of(from)
                             : target.filter(node -> !NodeStates.hasVoter(shard, node))
-                                    .filter(placement.ruleOf(shard)::allows)
+                                    .filter(node ->
+                                            placement
+                                                    .ruleOf(shard)
+                                                    .allowsMove(
+                                                            NodeStates.voters(shard), from, node))
                                     .or(() -> placement.of(shard, from));
             // A spare or a learner is removed even if no other node can take one.
             if (!NodeStates.hasVoter(shard, leaving)) to = to.or(() -> Optional.of(leaving));

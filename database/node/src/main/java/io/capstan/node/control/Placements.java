@@ -10,6 +10,7 @@ import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCheck;
@@ -60,20 +61,18 @@ record Placements(Catalog catalog) {
     Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
         if (placement.isNone()) return Optional.empty();
         Localities localities = Localities.in(catalog.rows());
-        List<NodeId> takers =
-                catalog.nodes().stream()
-                        .map(NodeEntry::id)
-                        .filter(node -> NodeStates.takesReplicas(catalog, node))
-                        .toList();
-        return new PlacementCheck(localities, takers).refusal(policy, placement);
+        return new PlacementCheck(localities, NodeStates.takers(catalog))
+                .refusal(policy, placement);
     }
 
     /// Why the table cannot get this policy with the placements that it and its partitions have.
     Optional<Outcome.Refused> refusalToAlter(TableId table, TablePolicy policy) {
+        boolean grows = catalog.table(table).orElseThrow().policy().replicas() < policy.replicas();
+        // Its declared regions may have fewer nodes than it has replicas.
+        if (!grows && !Placement.in(catalog.rows(), table).replicasByRegion().isEmpty())
+            return Optional.empty();
         Optional<Outcome.Refused> refusal = refusal(policy, Placement.in(catalog.rows(), table));
-        if (refusal.isPresent()
-                || catalog.table(table).orElseThrow().policy().replicas() >= policy.replicas())
-            return refusal;
+        if (refusal.isPresent() || !grows) return refusal;
         return Directory.in(catalog.rows(), table).stream()
                 .flatMap(directory -> directory.entries().stream())
                 .flatMap(entry ->
@@ -98,8 +97,9 @@ record Placements(Catalog catalog) {
             var rule = new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
             if (!rule.placement().limitsReplicas() || !NodeStates.hasVoter(shard, node)) continue;
             if (others.stream()
-                    .anyMatch(other -> rule.allows(other) && !NodeStates.hasVoter(shard, other)))
-                continue;
+                    .anyMatch(other ->
+                            rule.allowsMove(NodeStates.voters(shard), node, other)
+                                    && !NodeStates.hasVoter(shard, other))) continue;
             return lacksNodes(
                     "no other live node in "
                             + rule.placement().placesText()
@@ -113,7 +113,9 @@ record Placements(Catalog catalog) {
                                                     + entry.name()
                                                     + "' other nodes with capstan directory move")
                                     .orElse(
-                                            "; start a node there, or widen the table's placement"));
+                                            rule.placement().replicasByRegion().isEmpty()
+                                                    ? "; start a node there, or widen the table's placement"
+                                                    : "; start a node in its region, or lower that region's factor with ALTER KEYSPACE"));
         }
         return Optional.empty();
     }
@@ -134,19 +136,83 @@ record Placements(Catalog catalog) {
                     refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered"));
         Bytes key = Placement.key(table.id());
         read.addAll(List.of(key, CatalogKeys.policyChange(table.id())));
+        read.addAll(DeclaredReplicas.keys(table.id()));
+        Optional<DeclaredReplicas> declared = Declarations.in(request.options());
+        if (declared.isPresent()) return declare(read, table, declared.get());
         TablePolicy policy =
                 catalog.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy());
         ParseResult<Placement> wanted =
                 Placement.in(catalog.rows(), table.id()).with(request.options());
-        Optional<Outcome.Refused> refusal = refusal(policy, wanted);
+        Optional<Outcome.Refused> refusal =
+                refusal(policy, wanted).or(() -> refusalByDeclaration(table, wanted));
         if (refusal.isPresent()
                 || !(wanted instanceof ParseResult.Value<Placement>(Placement next)))
             return change(read, List.of(), refusal);
-        Mutation row =
-                next.isNone()
-                        ? new Mutation.Delete(key)
-                        : new Mutation.Put(key, Bytes.utf8(next.toString()));
-        return change(read, List.of(row), Optional.empty());
+        return change(read, List.of(row(table.id(), next)), Optional.empty());
+    }
+
+    private static Mutation row(TableId table, Placement placement) {
+        return placement.options().isEmpty()
+                ? new Mutation.Delete(Placement.key(table))
+                : new Mutation.Put(Placement.key(table), Bytes.utf8(placement.optionsText()));
+    }
+
+    private Optional<Outcome.Refused> refusalByDeclaration(
+            TableEntry table, ParseResult<Placement> wanted) {
+        return DeclaredReplicas.in(catalog.rows(), table.id())
+                .filter(declared ->
+                        wanted instanceof ParseResult.Value<Placement>(Placement next)
+                                && !hasRegionsOf(declared, next))
+                .flatMap(declared ->
+                        impossible(
+                                "table '"
+                                        + table.name()
+                                        + "' is declared with "
+                                        + declared
+                                        + "; change its regions with ALTER KEYSPACE"));
+    }
+
+    private static boolean hasRegionsOf(DeclaredReplicas declared, Placement placement) {
+        return declared.byRegion().isEmpty()
+                || placement.places().isEmpty()
+                || placement.places().stream()
+                        .map(DeclaredReplicas::regionOf)
+                        .distinct()
+                        .sorted()
+                        .toList()
+                        .equals(List.copyOf(declared.byRegion().keySet()));
+    }
+
+    /// The declared regions replace the table's places, unless those choose zones within them.
+    private ClusterOperation declare(
+            List<Bytes> read, TableEntry table, DeclaredReplicas declared) {
+        Placement before = Placement.in(catalog.rows(), table.id());
+        boolean keepsPlaces =
+                declared.byRegion().isEmpty()
+                        || (hasRegionsOf(declared, before)
+                                && before.places().stream()
+                                        .anyMatch(place -> !place.zone().isEmpty()));
+        Placement next =
+                (keepsPlaces ? before : new Placement(List.of(), before.leaderPreference()))
+                        .withCountsOf(declared, catalog.rows());
+        // The running change could be left without nodes for its new replicas.
+        if (!next.equals(before)
+                && catalog.policyChange(table.id())
+                        .filter(PolicyChange::isResizing)
+                        .flatMap(running -> refusal(running.to(), next))
+                        .isPresent())
+            return change(
+                    read,
+                    List.of(),
+                    refused(
+                            ErrorCode.ALTER_REFUSED,
+                            "table '"
+                                    + table.name()
+                                    + "' is changing its replicas; wait until that is done (see capstan table show)"));
+        List<Mutation> rows =
+                new Declarations(catalog).replacement(table.id(), Optional.of(declared));
+        rows.add(row(table.id(), next));
+        return change(read, rows, Optional.empty());
     }
 
     private ClusterOperation change(

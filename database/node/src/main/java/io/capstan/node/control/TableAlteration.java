@@ -2,7 +2,6 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableCopy;
@@ -10,6 +9,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
@@ -38,8 +38,35 @@ record TableAlteration(
         Optional<Outcome.Refused> refusalIfUnchanged)
         implements ClusterOperation {
 
-    /// `nodes`: how many nodes can hold replicas.
+    /// `nodes`: how many nodes can hold replicas. A new number of replicas becomes the declared
+    /// one.
     static TableAlteration of(
+            Catalog catalog, AdminOperation.AlterTable asked, int nodes, Predicate<NodeId> alive) {
+        TableAlteration start = start(catalog, asked, nodes, alive);
+        if (start.mutations.isEmpty()) return start;
+        TableEntry table = catalog.table(asked.name()).orElseThrow();
+        var declarations = new Declarations(catalog);
+        Optional<Outcome.Refused> refusal = declarations.refusalToAlter(table, asked.to());
+        if (refusal.isPresent()) return refusing(start.conditions, refusal);
+        List<Mutation> mutations = new ArrayList<>(start.mutations);
+        mutations.addAll(declarations.alteration(table, asked.to()));
+        return new TableAlteration(
+                start.key, start.value, start.conditions, mutations, Optional.empty());
+    }
+
+    /// Keeps the declaration. Only the default one ends once it is reached, as earlier programs
+    /// expect.
+    static TableAlteration towardsDeclared(
+            Catalog catalog, AdminOperation.AlterTable step, int nodes, Predicate<NodeId> alive) {
+        return step.to().replicas() == DeclaredReplicas.DEFAULT.total()
+                        && catalog.table(step.name())
+                                .flatMap(table -> DeclaredReplicas.in(catalog.rows(), table.id()))
+                                .equals(Optional.of(DeclaredReplicas.DEFAULT))
+                ? of(catalog, step, nodes, alive)
+                : start(catalog, step, nodes, alive);
+    }
+
+    private static TableAlteration start(
             Catalog catalog, AdminOperation.AlterTable asked, int nodes, Predicate<NodeId> alive) {
         PolicyCheck check = AlterRules.check(Protocols.REGISTRY, asked.from(), asked.to());
         // A client that does not know the protocol has left out its defaults and traits.
@@ -56,12 +83,15 @@ record TableAlteration(
                     List.of(sameTable),
                     refused(ErrorCode.UNKNOWN_TABLE, "there is no table '" + alter.name() + "'"));
         Bytes key = CatalogKeys.policyChange(table.id());
+        List<Bytes> read =
+                new ArrayList<>(
+                        List.of(
+                                CatalogKeys.table(alter.name()),
+                                key,
+                                CatalogKeys.commitWait(alter.name())));
+        read.addAll(DeclaredReplicas.keys(table.id()));
         List<Condition> conditions =
-                List.of(
-                        sameTable,
-                        SystemTableRequests.unchanged(catalog, key),
-                        SystemTableRequests.unchanged(
-                                catalog, CatalogKeys.commitWait(alter.name())));
+                read.stream().map(row -> SystemTableRequests.unchanged(catalog, row)).toList();
         Optional<PolicyChange> last = catalog.policyChange(table.id());
         if (last.isPresent() && last.get().to().equals(alter.to()))
             return new TableAlteration(
@@ -86,12 +116,8 @@ record TableAlteration(
                                 alter.from(),
                                 alter.to(),
                                 last.map(PolicyChange::historySince).orElse(HybridTime.ZERO)));
-        List<Mutation> mutations = new ArrayList<>(List.of(new Mutation.Put(key, value)));
-        // From now on the number of replicas is a chosen one.
-        Bytes growing = JobKeys.growing(table.id());
-        if (alter.to().replicas() != alter.from().replicas() && catalog.row(growing).isPresent())
-            mutations.add(new Mutation.Delete(growing));
-        return new TableAlteration(key, value, conditions, mutations, Optional.empty());
+        return new TableAlteration(
+                key, value, conditions, List.of(new Mutation.Put(key, value)), Optional.empty());
     }
 
     /// If this node has not seen a copy yet, the copy fails instead.

@@ -2,7 +2,6 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
@@ -12,6 +11,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyCheck;
@@ -134,8 +134,9 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
             mutations.add(new Mutation.Put(CatalogKeys.commitWait(name), Bytes.EMPTY));
         mutations.add(
                 new Mutation.Put(CatalogKeys.table(name), TableEntryCodec.INSTANCE.encode(entry)));
-        if (!placement.isNone())
-            mutations.add(new Mutation.Put(Placement.key(table), Bytes.utf8(placement.toString())));
+        if (!placement.options().isEmpty())
+            mutations.add(
+                    new Mutation.Put(Placement.key(table), Bytes.utf8(placement.optionsText())));
         var rule = new PlacementRule(Localities.in(catalog.rows()), placement);
         for (ShardDescriptor shard : TableLayout.of(table, policy, first, ring, rule))
             mutations.add(
@@ -159,11 +160,12 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                 mutations);
     }
 
-    /// The same, for a table that gets three replicas when the system group does.
-    TableCreation growing() {
-        if (table.policy().replicas() >= TablePolicy.DEFAULT.replicas()) return this;
+    /// The same, with a declaration. The default one is stored only until it is reached.
+    TableCreation declaring(DeclaredReplicas declared) {
+        if (declared.equals(DeclaredReplicas.DEFAULT)
+                && table.policy().replicas() >= declared.total()) return this;
         List<Mutation> more = new ArrayList<>(mutations);
-        more.add(new Mutation.Put(JobKeys.growing(table.id()), Bytes.EMPTY));
+        more.addFirst(new Mutation.Put(declared.key(table.id()), declared.rowValue()));
         return new TableCreation(table, conditions, more);
     }
 

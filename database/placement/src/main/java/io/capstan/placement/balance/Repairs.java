@@ -143,6 +143,11 @@ final class Repairs {
                     + shard.view.placementOwner()
                     + "'s placement, "
                     + rule.placement().placesText();
+        if (rule.placement()
+                        .surplus(shard.view.holders().stream().map(nodes.localities::of).toList())
+                > 0)
+            return "a region has more replicas than the table declares "
+                    + rule.placement().placesText();
         boolean forLeader =
                 rule.prefersAsLeader(nodes.get(move.to).id())
                         && shard.view.holders().stream().noneMatch(rule::prefersAsLeader);

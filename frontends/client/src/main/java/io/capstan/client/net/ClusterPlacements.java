@@ -1,16 +1,20 @@
 package io.capstan.client.net;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCard;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.AdminOperation;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Reads the localities of nodes, and reads and changes the placements of tables.
 @Internal
@@ -23,11 +27,27 @@ public record ClusterPlacements(CapstanClient client) {
         return Placement.in(catalog.rows(Placement.key(table)), table);
     }
 
+    public static Optional<DeclaredReplicas> declared(ClusterCatalog catalog, TableId table) {
+        SortedMap<Bytes, Bytes> rows = new TreeMap<>();
+        for (Bytes key : DeclaredReplicas.keys(table)) rows.putAll(catalog.rows(key));
+        return DeclaredReplicas.in(rows, table);
+    }
+
+    /// The options of a placement with this declaration, if the cluster's version can store it.
+    public SortedMap<String, String> withDeclared(
+            SortedMap<String, String> options, DeclaredReplicas declared) {
+        SortedMap<String, String> all = new TreeMap<>(options);
+        if (new FeatureCheck(client, Feature.DECLARED_REPLICAS).isUnderstood())
+            all.put(DeclaredReplicas.OPTION, declared.optionValue());
+        return all;
+    }
+
     public static PlacementCard card(
             ClusterCatalog catalog, TableEntry table, ProtocolRegistry protocols) {
         Localities localities = localities(catalog);
         Placement placement = placement(catalog, table.id());
-        boolean hasLines = !localities.isEmpty() || !placement.isNone();
+        Optional<DeclaredReplicas> declared = declared(catalog, table.id());
+        boolean hasLines = !localities.isEmpty() || declared.isPresent() || !placement.isNone();
         return new PlacementCard(
                 localities,
                 table.id(),
@@ -35,6 +55,7 @@ public record ClusterPlacements(CapstanClient client) {
                 placement,
                 hasLines ? catalog.shards() : List.of(),
                 Directories.find(catalog, table.id()),
+                declared,
                 protocols);
     }
 

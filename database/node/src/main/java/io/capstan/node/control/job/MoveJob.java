@@ -14,6 +14,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.placement.PlacementRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -122,6 +123,15 @@ public final class MoveJob implements JobKind {
                             + " is outside "
                             + Directory.ownerOfPlacement(catalog.rows(), shard)
                             + "'s placement, "
+                            + placement.placesText()
+                            + "; choose another node");
+        if (!NodeStates.hasVoter(shard, to)
+                && !new PlacementRule(Localities.in(catalog.rows()), placement)
+                        .allowsMove(NodeStates.voters(shard), from, to))
+            return Optional.of(
+                    "the region of "
+                            + target
+                            + " has the replicas that the table declares "
                             + placement.placesText()
                             + "; choose another node");
         if (!answers.test(to))

@@ -93,7 +93,9 @@ final class MovesOffNode {
         var rule = new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
         List<NodeId> free =
                 replicaCounts.keySet().stream()
-                        .filter(other -> !NodeStates.hasVoter(shard, other) && rule.allows(other))
+                        .filter(other ->
+                                !NodeStates.hasVoter(shard, other)
+                                        && rule.allowsMove(NodeStates.voters(shard), node, other))
                         .toList();
         int before = obstacles.size();
         HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);

@@ -22,6 +22,14 @@ public final class NodeStates {
                 && !isDrained(catalog, node);
     }
 
+    /// All nodes that [#takesReplicas].
+    public static List<NodeId> takers(Catalog catalog) {
+        return catalog.nodes().stream()
+                .map(NodeEntry::id)
+                .filter(node -> takesReplicas(catalog, node))
+                .toList();
+    }
+
     /// True from the start of a drain until it is undone.
     public static boolean isDrained(Catalog catalog, NodeId node) {
         return catalog.row(JobKeys.drained(node)).isPresent();
