@@ -80,7 +80,7 @@ final class Runner {
     }
 
     Progress progress(StoredSaga saga) {
-        return new Progress(saga, node, now(), runtime::randomLong);
+        return new Progress(saga, node, now(), runtime::randomLong, steps::mayRetry);
     }
 
     Takeover takeover(StoredSaga saga) {

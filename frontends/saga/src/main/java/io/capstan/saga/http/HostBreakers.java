@@ -16,11 +16,9 @@ final class HostBreakers {
 
     private final LinkedHashMap<String, CircuitBreaker> failing = new LinkedHashMap<>();
 
-    /// How long calls to the host must wait; empty if this one may go.
-    synchronized Optional<Duration> tryCall(String host, long nowNanos) {
-        CircuitBreaker breaker = failing.get(host);
-        if (breaker == null || breaker.tryCall(nowNanos)) return Optional.empty();
-        return Optional.of(Duration.ofNanos(breaker.waitNanos(nowNanos)));
+    synchronized boolean tryCall(String host, long nowNanos) {
+CircuitBreaker breaker = failing.get(host);
+return breaker == null || breaker.tryCall(nowNanos);
     }
 
     synchronized void succeeded(String host) {
@@ -32,7 +30,7 @@ final class HostBreakers {
         if (failing.size() > MAX_HOSTS) failing.pollFirstEntry();
     }
 
-    /// The hosts to which calls are stopped, or are only probes.
+    /// The hosts to which retries are stopped, or are only probes.
     synchronized long countOpen(long nowNanos) {
         return failing.values().stream()
                 .filter(breaker -> breaker.state(nowNanos) != CircuitBreaker.State.CLOSED)

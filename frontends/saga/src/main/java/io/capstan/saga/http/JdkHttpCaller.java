@@ -59,25 +59,26 @@ public final class JdkHttpCaller implements HttpCaller, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<HttpAnswer> send(HttpCall call) {
+public boolean mayRetry(URI url) { return breakers.tryCall(AllowedHosts.hostAndPort(url), System.nanoTime()); }
+
+@Override
+public CompletionStage<HttpAnswer> send(HttpCall call) {
         Optional<String> refusal = refusal(call.url());
-        if (refusal.isPresent()) return notSent(refusal.get(), Duration.ZERO);
+        if (refusal.isPresent()) return notSent(refusal.get());
         String host = AllowedHosts.hostAndPort(call.url());
         HttpRequest request;
         try {
             request = request(call);
         } catch (IllegalArgumentException quotesTheHeader) {
-            return notSent("a header has a character that HTTP does not allow", Duration.ZERO);
+            return notSent("a header has a character that HTTP does not allow");
         }
-        Optional<Duration> pause = breakers.tryCall(host, System.nanoTime());
-        if (pause.isPresent())
-            return notSent(host + " keeps failing, so its circuit breaker is open", pause.get());
+        
         return client().map(open -> exchange(open, request, host, call.timeout()))
-                .orElseGet(() -> notSent("the node is stopping", Duration.ZERO));
+                .orElseGet(() -> notSent("the node is stopping"));
     }
 
-    private static CompletionStage<HttpAnswer> notSent(String reason, Duration retryAfter) {
-        return CompletableFuture.completedFuture(new HttpAnswer.NotSent(reason, retryAfter));
+    private static CompletionStage<HttpAnswer> notSent(String reason) {
+        return CompletableFuture.completedFuture(new HttpAnswer.NotSent(reason));
     }
 
     private static HttpRequest request(HttpCall call) {
@@ -139,14 +140,14 @@ public final class JdkHttpCaller implements HttpCaller, AutoCloseable {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return switch (cause) {
             case HttpConnectTimeoutException _ ->
-                    new HttpAnswer.NotSent("no connection to " + host + within, Duration.ZERO);
+                    new HttpAnswer.NotSent("no connection to " + host + within);
             case ConnectException _ when hasCause(cause, UnresolvedAddressException.class) ->
-                    new HttpAnswer.NotSent("the name of " + host + " is unknown", Duration.ZERO);
+                    new HttpAnswer.NotSent("the name of " + host + " is unknown");
             case ConnectException _ ->
-                    new HttpAnswer.NotSent("cannot connect to " + host, Duration.ZERO);
+                    new HttpAnswer.NotSent("cannot connect to " + host);
             case SSLHandshakeException tls ->
                     new HttpAnswer.NotSent(
-                            "TLS with " + host + " has failed: " + tls.getMessage(), Duration.ZERO);
+                            "TLS with " + host + " has failed: " + tls.getMessage());
             case HttpTimeoutException _, TimeoutException _ ->
                     new HttpAnswer.Unknown("no answer from " + host + within);
             case null, default ->

@@ -105,12 +105,11 @@ class JdkHttpCallerTest {
         var breakers = new HostBreakers();
         for (int i = 0; i < HostBreakers.SETTINGS.failures(); i++) breakers.failed("a", 0);
         long later = HostBreakers.SETTINGS.firstPause().toNanos();
-        assertThat(breakers.tryCall("a", 0)).contains(HostBreakers.SETTINGS.firstPause());
-        assertThat(breakers.tryCall("b", 0)).isEmpty();
-        assertThat(breakers.tryCall("a", later)).isEmpty();
-        assertThat(breakers.tryCall("a", later)).isPresent();
+        assertThat(breakers.tryCall("a", 0)).isFalse();
+        assertThat(breakers.tryCall("b", 0)).isTrue(); assertThat(breakers.tryCall("a", later)).isTrue();
+        assertThat(breakers.tryCall("a", later)).isFalse();
         breakers.succeeded("a");
-        assertThat(breakers.tryCall("a", later)).isEmpty();
+        assertThat(breakers.tryCall("a", later)).isTrue();
     }
 
     private static void assertNotSent(CompletableFuture<HttpAnswer> answer, String words) {

@@ -57,7 +57,7 @@ final class SimulatedService implements HttpCaller {
         var answer = new CompletableFuture<HttpAnswer>();
         after(call.timeout().toNanos(), () -> answer.complete(new HttpAnswer.Unknown("timeout")));
         switch (isHealed ? -1 : random.below(16)) {
-            case 0 -> answer.complete(new HttpAnswer.NotSent("connection refused", Duration.ZERO));
+            case 0 -> answer.complete(new HttpAnswer.NotSent("connection refused"));
             case 1 -> answer.complete(status(random.pick(List.of(403, 429, 503))));
             case 2 -> deliver(call, 20 * MILLI, _ -> answer.complete(status(500)));
             case 3, 4 -> deliver(call, MAX_DELAY_NANOS, answer::complete);

@@ -9,9 +9,9 @@ public sealed interface HttpAnswer {
     /// too large.
     record Response(int status, SagaValue body, Duration retryAfter) implements HttpAnswer {}
 
-    /// The service has certainly not received the request: the connection was refused, or the
-    /// host's circuit breaker is open.
-    record NotSent(String reason, Duration retryAfter) implements HttpAnswer {}
+    /// The service has certainly not received the request, for example because it refused the
+/// connection.
+record NotSent(String reason) implements HttpAnswer {}
 
     /// The service may have received the request, or may still receive it.
     record Unknown(String reason) implements HttpAnswer {}

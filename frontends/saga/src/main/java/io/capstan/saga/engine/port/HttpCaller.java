@@ -12,4 +12,8 @@ public interface HttpCaller {
     /// Sends the request once, and follows no redirect. It does not wait. The result completes
     /// within the call's timeout, on any thread, and never exceptionally.
     CompletionStage<HttpAnswer> send(HttpCall call);
+
+/// Whether the host's circuit breaker lets a failed request be repeated now. If it does although
+/// it is open, that request is its probe.
+default boolean mayRetry(URI url) { return true; }
 }

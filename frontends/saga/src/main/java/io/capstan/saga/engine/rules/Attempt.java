@@ -27,11 +27,12 @@ public record Attempt(
         ACTION,
         /// Finds out whether a database step has taken effect. If not, it never will.
         INQUIRY,
-        COMPENSATION
-    }
+        COMPENSATION;
+
+SagaAction actionOf(SagaStep step) { return this == COMPENSATION ? step.compensation().orElseThrow() : step.action(); }
+}
 
     public SagaAction action() {
-        SagaStep defined = plan.step(step);
-        return task == Task.COMPENSATION ? defined.compensation().orElseThrow() : defined.action();
+        return task.actionOf(plan.step(step));
     }
 }

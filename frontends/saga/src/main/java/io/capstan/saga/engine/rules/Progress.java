@@ -1,5 +1,8 @@
 package io.capstan.saga.engine.rules;
 
+import java.util.function.Predicate;
+import java.util.BitSet;
+import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaEvent.Kind;
 import io.capstan.client.saga.SagaState;
 import io.capstan.client.saga.SagaValue;
@@ -32,11 +35,23 @@ public final class Progress {
     /// `pause` is the time until the saga needs another turn although no attempt has ended.
     public record Next(SagaRecord record, List<Attempt> attempts, Optional<Duration> pause) {}
 
-    private final Draft saga;
+    /// An open circuit breaker delays a retry by at most this. So each of many sagas still uses up
+/// its attempts if the service never returns.
+private static final Duration MAX_BREAKER_DELAY = Duration.ofMinutes(1);
+
+/// How often a delayed retry asks the breaker again.
+private static final Duration BREAKER_POLL = Duration.ofSeconds(1);
+
+private final Draft saga;
+private final Predicate<SagaAction> mayRetry;
+private final BitSet delayed = new BitSet();
     private final Outcomes outcomes;
     private final List<Attempt> attempts = new ArrayList<>();
 
-    public Progress(StoredSaga stored, String node, Instant now, LongSupplier random) {
+    /// `mayRetry` asks the circuit breaker. A first attempt does not, because the failures of other
+/// sagas may be due to their own input.
+public Progress(StoredSaga stored, String node, Instant now, LongSupplier random, Predicate<SagaAction> mayRetry) {
+this.mayRetry = mayRetry;
         saga = new Draft(stored, node, now);
         outcomes = new Outcomes(saga, random);
     }
@@ -110,7 +125,14 @@ public final class Progress {
             start(step, saga.isHttp(step) ? Attempt.Task.ACTION : Attempt.Task.INQUIRY);
     }
 
-    private void start(int step, Attempt.Task task) {
+    private boolean isDelayedByBreaker(int step, Attempt.Task task) {
+StepRecord record = saga.steps.get(step);
+return record.failures() > 0 && saga.now.isBefore(record.nextAttempt().plus(MAX_BREAKER_DELAY))
+&& !mayRetry.test(task.actionOf(saga.plan.step(step)));
+}
+
+private void start(int step, Attempt.Task task) {
+if (isDelayedByBreaker(step, task)) { delayed.set(step); return; }
         saga.change(step, it -> it.attempted(saga.now));
         StepRecord record = saga.steps.get(step);
         boolean compensates = task == Attempt.Task.COMPENSATION;
@@ -154,7 +176,7 @@ public final class Progress {
         List<Instant> times = new ArrayList<>();
         for (int step = 0; step < saga.steps.size(); step++) {
             if (!saga.steps.get(step).isWaiting()) continue;
-            times.add(saga.steps.get(step).nextAttempt());
+            times.add(delayed.get(step) ? saga.now.plus(BREAKER_POLL) : saga.steps.get(step).nextAttempt());
             times.addAll(deadlinesOf(step));
         }
         return timeUntil(times);

@@ -23,10 +23,10 @@ import java.util.TreeMap;
 /// | --- | --- |
 /// | 2xx | done |
 /// | 408, 425, 429 | failed: the service has not worked on the request |
-/// | 401, 403, 407, 3xx but 303 | denied: the request has not reached the service's logic |
+/// | 301, 307, 308, 401, 403, 407 | denied: the request has not reached the service's logic |
 /// | 409 after an unknown outcome | unknown: the service still works on the earlier request |
 /// | other 4xx | refused |
-/// | 5xx and all others | unknown |
+/// | 5xx and all others | unknown; services also send 302 and 303 after they have done the work |
 final class HttpSteps {
     /// Follows the key of an action in that of its compensation.
     private static final String COMPENSATION_SUFFIX = ".compensation";
@@ -78,7 +78,7 @@ final class HttpSteps {
     static AttemptOutcome outcome(Attempt attempt, URI origin, HttpAnswer answer) {
         return switch (answer) {
             case HttpAnswer.NotSent notSent ->
-                    new AttemptOutcome.Failure(Kind.FAILED, notSent.reason(), notSent.retryAfter());
+                    Kind.FAILED.because(notSent.reason());
             case HttpAnswer.Unknown unknown -> Kind.UNKNOWN.because(unknown.reason());
             case HttpAnswer.Response response when response.status() / 100 == 2 ->
                     new AttemptOutcome.Done(
@@ -100,7 +100,7 @@ final class HttpSteps {
     private static Kind kindOf(int status, boolean inDoubt) {
         return switch (status) {
             case 408, 425, 429 -> Kind.FAILED;
-            case 301, 302, 307, 308, 401, 403, 407 -> Kind.DENIED;
+            case 301, 307, 308, 401, 403, 407 -> Kind.DENIED;
             case 409 -> inDoubt ? Kind.UNKNOWN : Kind.REFUSED;
             default -> status / 100 == 4 ? Kind.REFUSED : Kind.UNKNOWN;
         };

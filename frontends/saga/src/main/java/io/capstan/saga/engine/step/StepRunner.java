@@ -66,7 +66,12 @@ public final class StepRunner {
         else transactions.run(() -> guard(() -> then.accept(transact(attempt, queuedNanos)), then));
     }
 
-    /// A defect must not leave the saga waiting for an outcome.
+    /// See [HttpCaller#mayRetry].
+public boolean mayRetry(SagaAction action) {
+return !(action instanceof SagaAction.Http request) || http.mayRetry(HttpSteps.origin(request));
+}
+
+/// A defect must not leave the saga waiting for an outcome.
     private static void guard(Runnable work, Consumer<AttemptOutcome> then) {
         try {
             work.run();
@@ -74,13 +79,20 @@ public final class StepRunner {
             then.accept(failure.outcome());
         } catch (InvalidSagaException invalid) {
             then.accept(Kind.DENIED.because(String.valueOf(invalid.getMessage())));
-        } catch (RuntimeException defect) {
+        } catch (OutOfMemoryError | StackOverflowError error) {
+// What the attempt held is garbage by now, so the node can go on.
+then.accept(Kind.UNKNOWN.because(exhaustion(error)));
+} catch (RuntimeException | AssertionError defect) {
             then.accept(Kind.UNKNOWN.because("internal error: " + defect));
             throw defect;
         }
     }
 
-    private AttemptOutcome transact(Attempt attempt, long queuedNanos) {
+    private static String exhaustion(VirtualMachineError error) {
+return error instanceof OutOfMemoryError ? "out of memory" : "stack depth limit exceeded";
+}
+
+private AttemptOutcome transact(Attempt attempt, long queuedNanos) {
         Duration time = timeFor(attempt, TRANSACTION_TIME, queuedNanos);
         if (attempt.task() == Attempt.Task.INQUIRY) return keyValues.run(attempt, List.of(), time);
         return switch (attempt.action()) {
@@ -167,7 +179,10 @@ public final class StepRunner {
                     if (hasAllValues && operation instanceof KeyOperation.Add add)
                         KeyOperations.number(values, add.amount());
             }
-            case SagaAction.Sql statements -> sql.check(owner, statements, TRANSACTION_TIME);
+            case SagaAction.Sql statements -> {
+try { sql.check(owner, statements, TRANSACTION_TIME); }
+catch (OutOfMemoryError | StackOverflowError error) { throw StepFailure.denied(exhaustion(error)); }
+}
             case SagaAction.Http request -> {
                 allowedOrigin(request);
                 if (hasAllValues) HttpSteps.call(attempt, request, request.timeout());

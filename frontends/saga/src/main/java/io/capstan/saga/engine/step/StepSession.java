@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Drives the SQL session of one attempt, as a driver would. Its methods throw `SqlException`.
 final class StepSession implements AutoCloseable {
-    private static final List<TypeKind> NUMBERS =
-            List.of(TypeKind.INT2, TypeKind.INT4, TypeKind.INT8, TypeKind.NUMERIC);
+    
 
     private final SqlSession session;
 
@@ -113,7 +112,7 @@ final class StepSession implements AutoCloseable {
             @Nullable Object[] row = portal.next();
             List<ResultColumn> columns = prepared.columns().orElse(List.of());
             for (int i = 0; row != null && i < columns.size(); i++)
-                values.addToResult(columns.get(i).name(), json(columns.get(i).type(), row[i]));
+                values.addToResult(columns.get(i).name(), SqlValues.toSaga(columns.get(i).type(), row[i], session.typeContext()));
             while (row != null) row = portal.next();
             String tag = portal.commandTag();
             return Long.parseLong(tag.substring(tag.lastIndexOf(' ') + 1));
@@ -128,21 +127,15 @@ final class StepSession implements AutoCloseable {
         for (int i = 0; i < bound.length; i++) {
             SagaValue value = values.value(statement.parameters().get(i));
             if (value instanceof SagaValue.Null) continue;
-            if (value.toText().indexOf(0) >= 0)
-                throw StepFailure.denied("parameter $" + (i + 1) + " has a zero byte");
             SqlType type = prepared.parameterTypes().get(i);
-            bound[i] = TextFormat.parse(type, value.toText(), session.typeContext());
+String text = SqlValues.toLiteral(type, value);
+if (text.indexOf(0) >= 0) throw StepFailure.denied("parameter $" + (i + 1) + " has a zero byte");
+bound[i] = TextFormat.parse(type, text, session.typeContext());
         }
         return bound;
     }
 
-    private SagaValue json(SqlType type, @Nullable Object value) {
-        if (value == null || value instanceof Boolean) return SagaValue.of(value);
-        String text = TextFormat.format(type, value, session.typeContext());
-        return NUMBERS.contains(type.kind()) && text.matches("-?[0-9.]{1,1000}")
-                ? new SagaValue.Decimal(new BigDecimal(text))
-                : new SagaValue.Text(text);
-    }
+    
 
     @Override
     public void close() {
