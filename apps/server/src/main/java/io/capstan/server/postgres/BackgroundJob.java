@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.core.consistency.Durations;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.Engine;
@@ -34,6 +35,9 @@ final class BackgroundJob implements WaitLimit {
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
+    private static final int MAX_DEFECTS_IN_ROW = 2;
+    private static final Duration PAUSE_AFTER_DEFECTS = Duration.ofHours(1);
+
     private final Predicate<WaitLimit> work;
     private final Duration delay;
     private final int pausePerBatchTime;
@@ -41,6 +45,9 @@ final class BackgroundJob implements WaitLimit {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean wanted;
     private volatile boolean stopped;
+
+    /// Belongs to whoever has set `scheduled`.
+    private int defectsInRow;
 
     private BackgroundJob(
             Predicate<WaitLimit> work, Duration delay, int pausePerBatchTime, Runnable markThread) {
@@ -71,7 +78,9 @@ final class BackgroundJob implements WaitLimit {
         wanted = true;
         if (!stopped && scheduled.compareAndSet(false, true))
             CompletableFuture.delayedExecutor(
-                            delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                            nextDelay().toMillis(),
+                            TimeUnit.MILLISECONDS,
+                            Thread::startVirtualThread)
                     .execute(this::run);
     }
 
@@ -81,12 +90,32 @@ final class BackgroundJob implements WaitLimit {
         try {
             check();
             if (!work.test(this)) wanted = true;
+            defectsInRow = 0;
         } catch (KvException | SqlException _) {
             wanted = true;
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
+            failed(defect);
         } finally {
             scheduled.set(false);
         }
         if (wanted) request();
+    }
+
+    /// Every node runs the job on the same rows, so what ends one node here would end them all.
+    private void failed(Throwable defect) {
+        if (stopped) return;
+        wanted = true;
+        defectsInRow++;
+        System.getLogger("capstan.sql")
+                .log(
+                        System.Logger.Level.ERROR,
+                        "background work of SQL has failed, and pauses for "
+                                + Durations.format(nextDelay()),
+                        defect);
+    }
+
+    private Duration nextDelay() {
+        return defectsInRow < MAX_DEFECTS_IN_ROW ? delay : PAUSE_AFTER_DEFECTS;
     }
 
     void stop() {

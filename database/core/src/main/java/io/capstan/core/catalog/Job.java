@@ -66,7 +66,8 @@ public record Job(
     }
 
     public boolean needsDecision() {
-        return state == State.RUNNING && detail.startsWith(NEEDS_DECISION);
+        return (state == State.RUNNING || state == State.PAUSED)
+                && detail.startsWith(NEEDS_DECISION);
     }
 
     public Job atStep(int next) {

@@ -91,12 +91,15 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                             + (job.hasEnded() ? " has ended" : " is ending")
                             + " already; see capstan job show "
                             + id);
-        if (!job.cancellable())
+        if (!job.cancellable() && wanted != Job.State.RUNNING)
             return refuse(
                     read,
                     ErrorCode.MALFORMED,
                     "job " + id + " is past the point at which it can stop; wait until it is done");
-        Job next = job.withState(wanted).updatedAt(now.hybrid());
+        Job next =
+                job.withState(wanted)
+                        .withDetail(job.needsDecision() ? "" : job.detail())
+                        .updatedAt(now.hybrid());
         List<Mutation> mutations = new ArrayList<>(Jobs.store(next, now.hybrid()));
         Optional<TableCopy> copy = catalog.copies().of(job);
         // A copy that stops must not keep its table's writers waiting.

@@ -16,11 +16,14 @@ import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.copy.CopyJob;
 import io.capstan.node.control.job.JobSource;
+import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.MoveJob;
 import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.control.job.TargetDisk;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Runs the cluster's jobs while this node leads the system group.
 ///
@@ -58,6 +61,7 @@ public final class JobRunner implements CatalogActor {
     private final NodeRemovals removals;
     private final ClusterUpkeep upkeep;
     private final JobSteps steps;
+    private final StepDefects defects;
     private final CopyJob copies;
     private boolean leading;
 
@@ -82,7 +86,8 @@ public final class JobRunner implements CatalogActor {
         changes = new MemberChanges(catalog, calls);
         removals = new NodeRemovals(catalog, nodes, changes, writes);
         upkeep = new ClusterUpkeep(catalog, self, nodes, members, changes, writes);
-        steps = new JobSteps(catalog, calls, nodes, changes, writes, sources, copies);
+        defects = new StepDefects(catalog);
+        steps = new JobSteps(catalog, calls, nodes, changes, writes, sources, copies, defects);
     }
 
     /// A local replica reports the leader of its shard. Returns whether there is something to do.
@@ -133,12 +138,19 @@ public final class JobRunner implements CatalogActor {
         removals.advance(turn);
         upkeep.advance(turn);
         steps.advance(turn);
-        return copies.moveRows(turn.now(), turn.out());
+        return inCopiers(() -> copies.moveRows(turn.now(), turn.out())).orElse(Long.MAX_VALUE);
+    }
+
+    /// After a defect the copiers start again from their checkpoints.
+    private <T> Optional<T> inCopiers(Supplier<T> work) {
+        Optional<T> result = defects.attempt(work, () -> Jobs.ofKind(catalog, copies.name()));
+        if (result.isEmpty()) copies.reset();
+        return result;
     }
 
     @Override
     public void answered(CurrentTime now, RequestId call, Outcome outcome, Outbox<NoMessage> out) {
-        if (copies.answered(now, call, outcome)) {
+        if (inCopiers(() -> copies.answered(now, call, outcome)).orElse(true)) {
             out.schedule(ADVANCE, Duration.ZERO);
             return;
         }
@@ -164,5 +176,6 @@ public final class JobRunner implements CatalogActor {
     @Override
     public void checkInvariants() {
         changes.checkInvariants();
+        defects.checkInvariants();
     }
 }

@@ -50,6 +50,7 @@ final class JobSteps {
     private final NodeWatch nodes;
     private final MemberChanges changes;
     private final PendingWrites writes;
+    private final StepDefects defects;
     private final List<JobSource> sources;
     private final SortedMap<String, JobKind> kinds = new TreeMap<>();
     private final SortedMap<RequestId, PendingCall> pending = new TreeMap<>();
@@ -63,7 +64,9 @@ final class JobSteps {
             MemberChanges changes,
             PendingWrites writes,
             List<JobSource> moreSources,
-            JobKind copies) {
+            JobKind copies,
+            StepDefects defects) {
+        this.defects = defects;
         this.catalog = catalog;
         this.calls = calls;
         this.nodes = nodes;
@@ -75,7 +78,9 @@ final class JobSteps {
     }
 
     boolean hasWork() {
-        return Jobs.unfinished(catalog).stream().anyMatch(job -> job.state() != Job.State.PAUSED);
+        return !defects.isEmpty()
+                || Jobs.unfinished(catalog).stream()
+                        .anyMatch(job -> job.state() != Job.State.PAUSED);
     }
 
     boolean hasSourceOn() {
@@ -83,6 +88,7 @@ final class JobSteps {
     }
 
     void advance(Turn turn) {
+        defects.forgetStoppedJobs();
         List<Job> jobs = Jobs.unfinished(catalog);
         answers.keySet().retainAll(jobs.stream().map(Job::id).toList());
         for (Job job : jobs) {
@@ -97,7 +103,14 @@ final class JobSteps {
                             last.map(Answer::outcome),
                             last.map(Answer::failures).orElse(0));
             carryOut(
-                    turn, job, job.isUndoing() ? kind.undo(job, context) : kind.next(job, context));
+                    turn,
+                    job,
+                    defects.stepOf(
+                            job,
+                            () ->
+                                    job.isUndoing()
+                                            ? kind.undo(job, context)
+                                            : kind.next(job, context)));
         }
         startProposedJobs(turn);
     }
