@@ -8,6 +8,7 @@ import io.capstan.sql.parser.Lexeme;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.routine.EmbeddedExpression;
 import io.capstan.sql.routine.EmbeddedStatement;
+import io.capstan.sql.routine.RoutineSession;
 import io.capstan.sql.routine.Specialization;
 import io.capstan.sql.routine.Variable;
 import io.capstan.sql.routine.VariableScope;
@@ -31,6 +32,11 @@ final class Compilation {
     /// A body with more nested statements fails with 54001.
     private static final int MAX_NESTING = 200;
 
+    private static final int STATEMENTS_PER_INTERRUPT_CHECK = 256;
+
+    /// A body with more variables fails with 54000, since finding one walks over the others.
+    private static final int MAX_VARIABLES = 20_000;
+
     /// A cursor variable that was declared with its query.
     record BoundCursor(
             String scroll, String query, List<Variable> arguments, VariableScope scope) {}
@@ -42,17 +48,20 @@ final class Compilation {
     final Map<Variable, BoundCursor> cursors = new LinkedHashMap<>();
     final List<Variable> outputs = new ArrayList<>();
     VariableScope scope;
+    private final Runnable checkInterrupt;
     private int slotCount = 1;
     private int nesting;
+    private int statements;
 
     Compilation(
             Source in,
             Specialization routine,
-            CatalogNamespace names,
+            RoutineSession session,
             Variables.Conflict conflict) {
         this.in = in;
         this.routine = routine;
-        this.names = names;
+        names = session.names();
+        checkInterrupt = session.context().functions()::checkInterrupt;
         scope = VariableScope.of(routine.definition().name(), conflict);
     }
 
@@ -65,6 +74,11 @@ final class Compilation {
     }
 
     Variable declare(String name, SqlType type, boolean constant, boolean notNull) {
+        if (slotCount > MAX_VARIABLES)
+            throw SqlErrors.of(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a routine can have at most %s variables",
+                    MAX_VARIABLES);
         var variable = new Variable(name, slotCount++, type, constant, notNull);
         scope = scope.with(name, variable);
         return variable;
@@ -81,7 +95,9 @@ final class Compilation {
         return compiled;
     }
 
+    /// Compiles one statement or declaration.
     <T> T nested(Supplier<T> statement) {
+        if (++statements % STATEMENTS_PER_INTERRUPT_CHECK == 0) checkInterrupt.run();
         if (++nesting > MAX_NESTING)
             throw SqlErrors.of(
                     SqlState.STATEMENT_TOO_COMPLEX,

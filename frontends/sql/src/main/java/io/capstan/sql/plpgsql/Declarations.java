@@ -32,7 +32,7 @@ record Declarations(Compilation unit, Source in) {
                         "block label must be placed before DECLARE, not after", in.current());
             String place =
                     "line " + in.line() + " during statement block local variable initialization";
-            steps.add(new Sequence.Located(place, declaration()));
+            steps.add(new Sequence.Located(place, unit.nested(this::declaration)));
             in.expect(";");
         }
         return new Sequence(steps);

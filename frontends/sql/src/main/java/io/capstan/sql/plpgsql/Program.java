@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.TriggerCall;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.routine.Converter;
 import io.capstan.sql.routine.ResultSet;
 import io.capstan.sql.routine.RoutineBody;
@@ -24,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 public final class Program implements RoutineBody {
     private static final List<String> TRIGGER_TEXTS = List.of("tg_when", "tg_level", "tg_op");
 
+    /// The node must have room for the tokens and trees of a longer body.
+    private static final int MIN_COUNTED_LENGTH = 64 << 10;
+
+    private static final long BYTES_PER_TOKEN = 240;
+
     private final Specialization routine;
     private final List<Variable> passed = new ArrayList<>();
     private final List<Variable> triggerVariables = new ArrayList<>();
@@ -40,8 +46,12 @@ public final class Program implements RoutineBody {
         String text = routine.definition().body().text();
         Source in = null;
         try {
+            if (text.length() >= MIN_COUNTED_LENGTH)
+                session.context()
+                        .functions()
+                        .reserveValue(BYTES_PER_TOKEN * Parser.countTokens(text));
             in = new Source(text);
-            var unit = new Compilation(in, routine, session.names(), conflict(in, session));
+            var unit = new Compilation(in, routine, session, conflict(in, session));
             declareParameters(unit);
             if (routine.definition().isTrigger()) declareTriggerVariables(unit);
             unit.scope = unit.scope.with(Activation.FOUND.name(), Activation.FOUND);

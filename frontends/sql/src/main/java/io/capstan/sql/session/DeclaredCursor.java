@@ -77,7 +77,7 @@ final class DeclaredCursor {
     }
 
     long bufferedBytes() {
-        return rows.bufferedBytes();
+        return rows.bufferedBytes() + (current == null ? 0 : StatementResult.sizeBytes(current));
     }
 
     /// The rows of FETCH. The cursor moves while they are read.

@@ -43,6 +43,7 @@ final class MemoryAccounting {
     private final Map<PreparedStatement, Long> namedSizes = new LinkedHashMap<>();
     private long namedBytes;
     private long unnamedBytes;
+    private long cursorBytes;
 
     /// The protocol may still give it a name.
     private @Nullable PreparedStatement latest;
@@ -108,6 +109,14 @@ final class MemoryAccounting {
         result = enclosing.result();
     }
 
+    /// A routine opens, moves and closes cursors long before its statement ends and all is counted
+    /// anew.
+    void chargeCursors() {
+        long bytes = cursors.declaredBytes();
+        if (bytes != cursorBytes) memory.keep(bytes - cursorBytes);
+        cursorBytes = bytes;
+    }
+
     private long keepIfLarge(long bytes) {
         if (bytes > StatementMemory.NEGLIGIBLE_BYTES) memory.keep(bytes);
         return bytes;
@@ -166,7 +175,8 @@ final class MemoryAccounting {
         }
         countNamed();
         portals.removeIf(StatementPortal::hasEnded);
-        long bytes = textBytes + namedBytes + unnamedBytes + cursors.declaredBytes();
+        cursorBytes = cursors.declaredBytes();
+        long bytes = textBytes + namedBytes + unnamedBytes + cursorBytes;
         bytes += notifications.sizeBytes();
         for (StatementPortal portal : portals) bytes += portal.heldBytes();
         memory.recount(bytes);

@@ -82,9 +82,11 @@ final class NestedStatements {
                 || !StatementPlanner.needsStore(syntax))
             return attempt(statement, frame, maxRows, rows);
         context.transaction().beginNestedStatement();
-        if (!(syntax instanceof Query || syntax instanceof Dml))
-            return attempt(statement, frame, maxRows, rows);
-        return repeat(statement, frame, maxRows, rows);
+        if (syntax instanceof Query || syntax instanceof Dml)
+            return repeat(statement, frame, maxRows, rows);
+        RoutineSession.Outcome outcome = attempt(statement, frame, maxRows, rows);
+        context.accounting().chargeCursors();
+        return outcome;
     }
 
     private RoutineSession.Outcome repeat(

@@ -176,7 +176,7 @@ final class StatementResult {
         bufferedBytes += sizeBytes(row);
     }
 
-    private static long sizeBytes(@Nullable Object[] row) {
+    static long sizeBytes(@Nullable Object[] row) {
         long bytes = ROW_OVERHEAD_BYTES;
         for (Object value : row) bytes += Values.sizeBytes(value);
         return bytes;

@@ -10,6 +10,7 @@ import io.capstan.sql.schema.TableTuning;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.number.Numerics;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// The functions by which tools ask about indexes, sequences and dependent objects.
 final class InspectionFunctions {
     private static final Pattern SIZE =
-            Pattern.compile(
-                    "\\s*([-+]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d{1,3})?)\\s*(.*?)\\s*");
+            Pattern.compile("([-+]?(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?\\d{1,3})?)\\s*+(.*+)");
     private static final List<String> SIZE_UNITS = List.of("bytes", "kb", "mb", "gb", "tb", "pb");
 
     private InspectionFunctions() {}
@@ -139,7 +139,7 @@ final class InspectionFunctions {
     }
 
     private static long sizeBytes(String text) {
-        Matcher parts = SIZE.matcher(text);
+        Matcher parts = SIZE.matcher(text.trim());
         SqlException invalid =
                 SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, "invalid size: \"%s\"", text);
         if (!parts.matches()) throw invalid;
@@ -152,7 +152,7 @@ final class InspectionFunctions {
                     .withHint(
                             "Valid units are \"bytes\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".");
         BigInteger bytes =
-                new BigDecimal(parts.group(1))
+                Numerics.parseDecimal(parts.group(1))
                         .multiply(BigDecimal.valueOf(1L << (10 * unit)))
                         .setScale(0, RoundingMode.HALF_UP)
                         .toBigInteger();

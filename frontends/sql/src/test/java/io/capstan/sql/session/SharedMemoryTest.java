@@ -164,4 +164,22 @@ class SharedMemoryTest {
         assertThat(holder.rows("select sum(length(x)) from t where k = 1"))
                 .containsExactly("20000000");
     }
+
+    @ParameterizedTest
+    @CsvSource({"null, 53200", "move c, 53200", "close c, DO"})
+    void theCursorsThatARoutineLeavesOpenCount(String then, String outcome) {
+        assertThat(
+                        other.outcome(
+                                "do $$ declare c refcursor; begin for i in 1..100 loop c := null; open c for select repeat('x', 500000); "
+                                        + then
+                                        + "; end loop; end $$"))
+                .isEqualTo(outcome);
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void theTokensOfARoutineCount() {
+        assertThat(other.outcome("do $$ begin " + "null;".repeat(100_000) + " end $$"))
+                .isEqualTo("53200");
+    }
 }

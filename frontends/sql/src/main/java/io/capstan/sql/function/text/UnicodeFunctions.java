@@ -3,6 +3,7 @@ package io.capstan.sql.function.text;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.Texts;
@@ -22,18 +23,64 @@ public final class UnicodeFunctions {
             Pattern.compile(
                     "\\s*+(?:\"((?:[^\"]++|\"\")++)\"|([A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*+))\\s*+(\\.?)");
 
+    /// The size of a longer text's normal form is measured in parts of this length.
+    private static final int MEASURED_PART = 4 << 10;
+
+    /// Sorting the combining marks of one letter takes quadratic time. Unicode's stream-safe format
+    /// allows 30; a text with more than this fails with 54000.
+    private static final int MAX_MARKS_IN_A_ROW = 1_000;
+
     private UnicodeFunctions() {}
 
     public static void register(FunctionRegistry registry) {
         registry.scalar(
-                "normalize(text, text?) text", a -> Normalizer.normalize(a.text(0), form(a)));
+                "normalize(text, text?) text", a -> normalize(a.text(0), form(a), a.context()));
         registry.scalar(
                 "is_normalized(text, text?) bool",
-                a -> Normalizer.isNormalized(a.text(0), form(a)));
+                a -> Normalizer.isNormalized(withShortMarkRuns(a.text(0)), form(a)));
         registry.scalar("unistr(text) text", a -> unescape(a.text(0)));
         registry.scalar(
                 "parse_ident(text, bool?) text[]",
                 a -> nameParts(a.text(0), !a.has(1) || a.bool(1)));
+    }
+
+    /// One character can become eighteen, so the result is measured before it is built.
+    private static String normalize(String text, Normalizer.Form form, FunctionContext context) {
+        if (withShortMarkRuns(text).length() > MEASURED_PART) {
+            long length = 0;
+            for (int at = 0; at < text.length(); at += MEASURED_PART) {
+                context.checkInterrupt();
+                length +=
+                        Normalizer.normalize(
+                                        text.substring(
+                                                at, Math.min(text.length(), at + MEASURED_PART)),
+                                        form)
+                                .length();
+                ValueLimits.reserveLength(length, context);
+            }
+        }
+        return Normalizer.normalize(text, form);
+    }
+
+    private static String withShortMarkRuns(String text) {
+        int marks = 0;
+        for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+            marks =
+                    switch (Character.getType(text.codePointAt(at))) {
+                        case Character.NON_SPACING_MARK,
+                                Character.COMBINING_SPACING_MARK,
+                                Character.MODIFIER_LETTER ->
+                                marks + 1;
+                        default -> 0;
+                    };
+            if (marks > MAX_MARKS_IN_A_ROW)
+                throw new SqlException(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        "cannot normalize more than "
+                                + MAX_MARKS_IN_A_ROW
+                                + " combining marks in a row");
+        }
+        return text;
     }
 
     private static Normalizer.Form form(Arguments a) {

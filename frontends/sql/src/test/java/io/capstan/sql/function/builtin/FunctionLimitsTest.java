@@ -121,6 +121,8 @@ final class FunctionLimitsTest {
         assertFails("54000", () -> call("lpad", "a", 2_000_000_000L));
         assertFails("54000", () -> call("format", "%999999999s", "a"));
         assertFails("54000", () -> call("replace", LONG_TEXT, "a", LONG_TEXT));
+        assertFails("54000", () -> call("normalize", "\ufdfa".repeat(16_000_000), "NFKD"));
+        assertFails("54000", () -> call("normalize", "\u0301\u0316".repeat(500_000), "NFC"));
     }
 
     @Test
