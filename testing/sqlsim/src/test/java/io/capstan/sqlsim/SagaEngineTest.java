@@ -63,7 +63,8 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
 
     private final List<HttpCall> calls = new ArrayList<>();
     private List<Grant> grants = List.of(Grant.EVERYTHING);
-    private int status = 503; private boolean exhaustsHeap;
+    private int status = 503;
+    private boolean exhaustsHeap;
     private SqlConnection connection;
     private SagaEngine engine;
 
@@ -89,7 +90,7 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
     @Override
     public CompletionStage<HttpAnswer> send(HttpCall call) {
         if (exhaustsHeap) throw new OutOfMemoryError("Java heap space");
-calls.add(call);
+        calls.add(call);
         return CompletableFuture.completedStage(
                 new HttpAnswer.Response(status, new SagaValue.Null(), Duration.ZERO));
     }
@@ -182,40 +183,61 @@ calls.add(call);
                 .isEmpty();
     }
 
-@Test
-void arraysAndJsonKeepTheirStructureForServicesAndForLaterStatements() {
-run(connection, "CREATE TABLE copies (a int[], t text[], j jsonb, s jsonb, js jsonb[])");
-String values = """
-    '{{1,2},{3,NULL}}'::int[] a, ARRAY['x"y', 'NULL'] t, '{"k": [1.50]}'::jsonb j,
-    '"word"'::jsonb s, ARRAY['[1]', '"2"']::jsonb[] js""";
-String[] fields = Stream.of("a", "t", "j", "s", "js").map(name -> "${steps.read." + name + "}").toArray(String[]::new);
-status = 200;
+    @Test
+    void arraysAndJsonKeepTheirStructureForServicesAndForLaterStatements() {
+        run(connection, "CREATE TABLE copies (a int[], t text[], j jsonb, s jsonb, js jsonb[])");
+        String values =
+                """
+                '{{1,2},{3,NULL}}'::int[] a, ARRAY['x"y', 'NULL'] t, '{"k": [1.50]}'::jsonb j,
+                '"word"'::jsonb s, ARRAY['[1]', '"2"']::jsonb[] js\
+                """;
+        String[] fields =
+                Stream.of("a", "t", "j", "s", "js")
+                        .map(name -> "${steps.read." + name + "}")
+                        .toArray(String[]::new);
+        status = 200;
 
-start("a", SagaStep.of("read", sql("SELECT " + values)),
-SagaStep.of("send", SagaAction.http("POST", "http://service/").withBody(List.of(fields))),
-SagaStep.of("copy", sql("INSERT INTO copies VALUES ($1, $2, $3, $4, $5)", fields)));
+        start(
+                "a",
+                SagaStep.of("read", sql("SELECT " + values)),
+                SagaStep.of(
+                        "send",
+                        SagaAction.http("POST", "http://service/").withBody(List.of(fields))),
+                SagaStep.of("copy", sql("INSERT INTO copies VALUES ($1, $2, $3, $4, $5)", fields)));
 
-assertThat(after(2, "a").state()).isEqualTo(SagaState.DONE);
-assertThat(calls.getFirst().body()).contains("""
-    [[[1,2],[3,null]],["x\\"y","NULL"],{"k":[1.50]},"word",[[1],"2"]]""");
-assertThat(run(connection, "SELECT count(*) FROM copies NATURAL JOIN (SELECT " + values + ") v")).containsExactly(1L);
-}
+        assertThat(after(2, "a").state()).isEqualTo(SagaState.DONE);
+        assertThat(calls.getFirst().body())
+                .contains(
+                        """
+                        [[[1,2],[3,null]],["x\\"y","NULL"],{"k":[1.50]},"word",[[1],"2"]]\
+                        """);
+        assertThat(
+                        run(
+                                connection,
+                                "SELECT count(*) FROM copies NATURAL JOIN (SELECT "
+                                        + values
+                                        + ") v"))
+                .containsExactly(1L);
+    }
 
-@Test
-void aRequestThatWasRedirectedAfterItsWorkIsCompensated() {
-status = 302;
-start("a", CALL.withRetry(RetryPolicy.DEFAULT.withAttempts(1)).compensatedBy(SagaAction.http("DELETE", "http://service/")));
-pass(1);
+    @Test
+    void aRequestThatWasRedirectedAfterItsWorkIsCompensated() {
+        status = 302;
+        start(
+                "a",
+                CALL.withRetry(RetryPolicy.DEFAULT.withAttempts(1))
+                        .compensatedBy(SagaAction.http("DELETE", "http://service/")));
+        pass(1);
 
-assertThat(calls).extracting(HttpCall::method).startsWith("POST", "DELETE");
-}
+        assertThat(calls).extracting(HttpCall::method).startsWith("POST", "DELETE");
+    }
 
-@Test
-void aStepThatExhaustsTheHeapFailsAlone() {
-exhaustsHeap = true;
-start("a", CALL.withRetry(RetryPolicy.DEFAULT.withAttempts(1)));
+    @Test
+    void aStepThatExhaustsTheHeapFailsAlone() {
+        exhaustsHeap = true;
+        start("a", CALL.withRetry(RetryPolicy.DEFAULT.withAttempts(1)));
 
-assertThat(after(1, "a").state()).isEqualTo(SagaState.FAILED);
-assertThat(after(0, "a").detail()).endsWith("out of memory");
-}
+        assertThat(after(1, "a").state()).isEqualTo(SagaState.FAILED);
+        assertThat(after(0, "a").detail()).endsWith("out of memory");
+    }
 }

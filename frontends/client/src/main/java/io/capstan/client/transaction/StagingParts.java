@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.Staging;
@@ -42,6 +43,7 @@ final class StagingParts {
 
     private final TransactionBuffer buffer;
     private final boolean checksAllReads;
+    private final boolean keepsEarlierReads;
     private final int maxRows;
     private final List<Part> parts = new ArrayList<>();
     private final Map<TableBuffer, List<NumberedWrite>> writes = new LinkedHashMap<>();
@@ -50,9 +52,11 @@ final class StagingParts {
     /// gets heartbeats before any other one depends on it.
     private final boolean isFirst;
 
-    StagingParts(TransactionBuffer buffer, boolean checksAllReads, int maxRows, boolean isFirst) {
+    StagingParts(
+            TransactionBuffer buffer, TransactionRequests requests, int maxRows, boolean isFirst) {
         this.buffer = buffer;
-        this.checksAllReads = checksAllReads;
+        checksAllReads = requests.checksAllReads();
+        keepsEarlierReads = requests.options.isolation() != Isolation.READ_COMMITTED;
         this.maxRows = maxRows;
         this.isFirst = isFirst;
         buffer.takeWrites(this::add);
@@ -140,8 +144,9 @@ final class StagingParts {
             Map.Entry<Bytes, HybridTime> read = reads.next();
             boolean isLocked = table.locked.containsKey(read.getKey());
             if (!isLocked && kept++ < keptReads) continue;
-            if (isLocked || checksAllReads) add(table, new KeyRead(read.getKey(), read.getValue()));
-            else buffer.forgotReads = true;
+            var version = new KeyRead(read.getKey(), read.getValue());
+            if (isLocked || checksAllReads) add(table, version);
+            else if (keepsEarlierReads) buffer.keepEarlier(table, version);
             reads.remove();
         }
         table.requiredKeys.forEach(read -> add(table, read));
@@ -150,7 +155,7 @@ final class StagingParts {
                 partFor(table, Math.max(1, page.examinedRows()), ReadWriteSet.bytes(page))
                         .rows
                         .add(page);
-            else buffer.forgotReads = true;
+            else if (keepsEarlierReads) buffer.keepEarlier(table, page);
         }
     }
 

@@ -69,7 +69,7 @@ final class StagingSender {
 
     private StagingParts emptyBuffer() {
         buffer.requireAllReads();
-        return new StagingParts(buffer, requests.checksAllReads(), stepRows, !hasStaged());
+        return new StagingParts(buffer, requests, stepRows, !hasStaged());
     }
 
     AsyncResult<HybridTime> commit(CommitProtocol protocol) {

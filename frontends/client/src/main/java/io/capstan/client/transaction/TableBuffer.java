@@ -42,6 +42,12 @@ final class TableBuffer {
 
     final Set<PageRead> requiredPages = new LinkedHashSet<>();
 
+    /// Reads from before the last staging that no shard holds, because no commit checks them. Only
+    /// a move of the snapshot does.
+    final Map<Bytes, HybridTime> earlierVersions = new LinkedHashMap<>();
+
+    final Set<PageRead> earlierPages = new LinkedHashSet<>();
+
     /// How many of `locked` are older than the latest savepoint.
     int locksBeforeSavepoint;
 
@@ -123,7 +129,9 @@ final class TableBuffer {
     /// Everything that was read.
     ReadWriteSet reads() {
         ReadWriteSet.Builder set = new ReadWriteSet.Builder();
-        versions.forEach((key, version) -> set.add(new KeyRead(key, version)));
+        for (Map<Bytes, HybridTime> some : List.of(earlierVersions, versions))
+            some.forEach((key, version) -> set.add(new KeyRead(key, version)));
+        earlierPages.forEach(set::add);
         pages.forEach(set::add);
         return set.build();
     }

@@ -8,6 +8,8 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +28,10 @@ final class TransactionBuffer {
     /// on the same node keeps for the lock.
     private static final int ENTRY_BYTES = 192;
 
+    /// About as many reads as a transaction remembers that does not stage. One with more cannot
+    /// move its snapshot.
+    private static final long MAX_EARLIER_READ_BYTES = 64 << 20;
+
     private final Map<TableId, TableBuffer> tables = new LinkedHashMap<>();
     private final List<UndoRecord> undoLog = new ArrayList<>();
     private boolean hasSavepoint;
@@ -40,8 +46,8 @@ final class TransactionBuffer {
 
     final WriteNumbers numbers = new WriteNumbers();
 
-    /// Staging has dropped reads that no commit checks, so the snapshot cannot move any more.
-    boolean forgotReads;
+    /// Of the tables' earlier reads. Beyond [#MAX_EARLIER_READ_BYTES] they are all forgotten.
+    private long earlierReadBytes;
 
     TableBuffer of(TableEntry table) {
         return tables.computeIfAbsent(
@@ -72,12 +78,40 @@ final class TransactionBuffer {
     }
 
     long heapBytes() {
+        return stageableBytes() + (forgotEarlierReads() ? 0 : earlierReadBytes);
+    }
+
+    private long stageableBytes() {
         long entries = (long) writtenRows + lockedRows + reads + undoLog.size();
         return writtenBytes + lockedBytes + entries * ENTRY_BYTES;
     }
 
     boolean hasReads() {
-        return reads > 0;
+        return reads > 0 || earlierReadBytes > 0;
+    }
+
+    void keepEarlier(TableBuffer table, KeyRead read) {
+        if (!forgotEarlierReads()
+                && table.earlierVersions.putIfAbsent(read.key(), read.version()) == null)
+            countEarlier(read.key().length());
+    }
+
+    void keepEarlier(TableBuffer table, PageRead page) {
+        if (!forgotEarlierReads() && table.earlierPages.add(page))
+            countEarlier(ReadWriteSet.bytes(page));
+    }
+
+    private void countEarlier(long bytes) {
+        earlierReadBytes += ENTRY_BYTES + bytes;
+        if (!forgotEarlierReads()) return;
+        for (TableBuffer table : tables.values()) {
+            table.earlierVersions.clear();
+            table.earlierPages.clear();
+        }
+    }
+
+    boolean forgotEarlierReads() {
+        return earlierReadBytes > MAX_EARLIER_READ_BYTES;
     }
 
     /// Counts a read, and returns whether it can still be remembered. Reading on is allowed, but
@@ -179,7 +213,7 @@ final class TransactionBuffer {
                                 Math.max(undoLog.size(), writtenRows),
                                 Math.max(lockedRows, reads - keptReads))
                         > rows
-                || heapBytes() > TransactionLimits.MAX_BYTES / 2;
+                || stageableBytes() > TransactionLimits.MAX_BYTES / 2;
     }
 
     /// Removes the writes. For each savepoint, `taker` gets what the keys had before the next one.

@@ -342,7 +342,9 @@ public final class TransactionCore {
     public void forgetRead(TableEntry entry, Bytes key) {
         requireReady();
         TableBuffer table = buffer.of(entry);
-        if (!table.knows(key)) table.versions.remove(key);
+        if (table.knows(key)) return;
+        table.versions.remove(key);
+        table.earlierVersions.remove(key);
     }
 
     /// For any thread.

@@ -321,7 +321,10 @@ final class TransactionReads {
     /// Checks that everything read so far is the same in the new snapshot. Whatever prevents that
     /// counts as a conflict, because the transaction cannot go on.
     private AsyncResult<Nothing> recheck() {
-        if (!buffer.remembersAllReads() || buffer.forgotReads) throw conflict("a locked row");
+        if (!buffer.remembersAllReads() || buffer.forgotEarlierReads())
+            throw new TransactionFailure(
+                    ErrorCode.TRANSACTION_CONFLICT,
+                    "a locked row or table is newer than the transaction's snapshot, and the transaction has read too much to move that; run it again, and lock before you read");
         List<CommitRequest.TablePart> reads =
                 buffer.tables().stream()
                         .map(table -> new CommitRequest.TablePart(table.table.id(), table.reads()))

@@ -3,7 +3,6 @@ package io.capstan.saga.http;
 import io.capstan.overload.CircuitBreaker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Optional;
 
 /// A circuit breaker for each host and port whose last call has failed; for any number of threads.
 final class HostBreakers {
@@ -17,8 +16,8 @@ final class HostBreakers {
     private final LinkedHashMap<String, CircuitBreaker> failing = new LinkedHashMap<>();
 
     synchronized boolean tryCall(String host, long nowNanos) {
-CircuitBreaker breaker = failing.get(host);
-return breaker == null || breaker.tryCall(nowNanos);
+        CircuitBreaker breaker = failing.get(host);
+        return breaker == null || breaker.tryCall(nowNanos);
     }
 
     synchronized void succeeded(String host) {

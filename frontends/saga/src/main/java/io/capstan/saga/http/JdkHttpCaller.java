@@ -59,10 +59,12 @@ public final class JdkHttpCaller implements HttpCaller, AutoCloseable {
     }
 
     @Override
-public boolean mayRetry(URI url) { return breakers.tryCall(AllowedHosts.hostAndPort(url), System.nanoTime()); }
+    public boolean mayRetry(URI url) {
+        return breakers.tryCall(AllowedHosts.hostAndPort(url), System.nanoTime());
+    }
 
-@Override
-public CompletionStage<HttpAnswer> send(HttpCall call) {
+    @Override
+    public CompletionStage<HttpAnswer> send(HttpCall call) {
         Optional<String> refusal = refusal(call.url());
         if (refusal.isPresent()) return notSent(refusal.get());
         String host = AllowedHosts.hostAndPort(call.url());
@@ -72,7 +74,7 @@ public CompletionStage<HttpAnswer> send(HttpCall call) {
         } catch (IllegalArgumentException quotesTheHeader) {
             return notSent("a header has a character that HTTP does not allow");
         }
-        
+
         return client().map(open -> exchange(open, request, host, call.timeout()))
                 .orElseGet(() -> notSent("the node is stopping"));
     }
@@ -143,11 +145,9 @@ public CompletionStage<HttpAnswer> send(HttpCall call) {
                     new HttpAnswer.NotSent("no connection to " + host + within);
             case ConnectException _ when hasCause(cause, UnresolvedAddressException.class) ->
                     new HttpAnswer.NotSent("the name of " + host + " is unknown");
-            case ConnectException _ ->
-                    new HttpAnswer.NotSent("cannot connect to " + host);
+            case ConnectException _ -> new HttpAnswer.NotSent("cannot connect to " + host);
             case SSLHandshakeException tls ->
-                    new HttpAnswer.NotSent(
-                            "TLS with " + host + " has failed: " + tls.getMessage());
+                    new HttpAnswer.NotSent("TLS with " + host + " has failed: " + tls.getMessage());
             case HttpTimeoutException _, TimeoutException _ ->
                     new HttpAnswer.Unknown("no answer from " + host + within);
             case null, default ->

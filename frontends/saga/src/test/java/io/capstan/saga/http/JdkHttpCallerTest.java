@@ -106,7 +106,8 @@ class JdkHttpCallerTest {
         for (int i = 0; i < HostBreakers.SETTINGS.failures(); i++) breakers.failed("a", 0);
         long later = HostBreakers.SETTINGS.firstPause().toNanos();
         assertThat(breakers.tryCall("a", 0)).isFalse();
-        assertThat(breakers.tryCall("b", 0)).isTrue(); assertThat(breakers.tryCall("a", later)).isTrue();
+        assertThat(breakers.tryCall("b", 0)).isTrue();
+        assertThat(breakers.tryCall("a", later)).isTrue();
         assertThat(breakers.tryCall("a", later)).isFalse();
         breakers.succeeded("a");
         assertThat(breakers.tryCall("a", later)).isTrue();

@@ -10,8 +10,8 @@ public sealed interface HttpAnswer {
     record Response(int status, SagaValue body, Duration retryAfter) implements HttpAnswer {}
 
     /// The service has certainly not received the request, for example because it refused the
-/// connection.
-record NotSent(String reason) implements HttpAnswer {}
+    /// connection.
+    record NotSent(String reason) implements HttpAnswer {}
 
     /// The service may have received the request, or may still receive it.
     record Unknown(String reason) implements HttpAnswer {}

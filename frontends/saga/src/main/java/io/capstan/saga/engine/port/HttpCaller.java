@@ -13,7 +13,9 @@ public interface HttpCaller {
     /// within the call's timeout, on any thread, and never exceptionally.
     CompletionStage<HttpAnswer> send(HttpCall call);
 
-/// Whether the host's circuit breaker lets a failed request be repeated now. If it does although
-/// it is open, that request is its probe.
-default boolean mayRetry(URI url) { return true; }
+    /// Whether the host's circuit breaker lets a failed request be repeated now. If it does
+    /// although it is open, that request is its probe.
+    default boolean mayRetry(URI url) {
+        return true;
+    }
 }

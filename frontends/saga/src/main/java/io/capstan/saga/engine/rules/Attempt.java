@@ -29,8 +29,10 @@ public record Attempt(
         INQUIRY,
         COMPENSATION;
 
-SagaAction actionOf(SagaStep step) { return this == COMPENSATION ? step.compensation().orElseThrow() : step.action(); }
-}
+        SagaAction actionOf(SagaStep step) {
+            return this == COMPENSATION ? step.compensation().orElseThrow() : step.action();
+        }
+    }
 
     public SagaAction action() {
         return task.actionOf(plan.step(step));

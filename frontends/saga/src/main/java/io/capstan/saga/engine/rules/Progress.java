@@ -1,7 +1,5 @@
 package io.capstan.saga.engine.rules;
 
-import java.util.function.Predicate;
-import java.util.BitSet;
 import io.capstan.client.saga.SagaAction;
 import io.capstan.client.saga.SagaEvent.Kind;
 import io.capstan.client.saga.SagaState;
@@ -13,6 +11,7 @@ import io.capstan.saga.store.StoredSaga;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Decides what a saga does next. Its runner stores [Next#record], and only then starts the
@@ -36,22 +36,27 @@ public final class Progress {
     public record Next(SagaRecord record, List<Attempt> attempts, Optional<Duration> pause) {}
 
     /// An open circuit breaker delays a retry by at most this. So each of many sagas still uses up
-/// its attempts if the service never returns.
-private static final Duration MAX_BREAKER_DELAY = Duration.ofMinutes(1);
+    /// its attempts if the service never returns.
+    private static final Duration MAX_BREAKER_DELAY = Duration.ofMinutes(1);
 
-/// How often a delayed retry asks the breaker again.
-private static final Duration BREAKER_POLL = Duration.ofSeconds(1);
+    /// How often a delayed retry asks the breaker again.
+    private static final Duration BREAKER_POLL = Duration.ofSeconds(1);
 
-private final Draft saga;
-private final Predicate<SagaAction> mayRetry;
-private final BitSet delayed = new BitSet();
+    private final Draft saga;
+    private final Predicate<SagaAction> mayRetry;
+    private final BitSet delayed = new BitSet();
     private final Outcomes outcomes;
     private final List<Attempt> attempts = new ArrayList<>();
 
     /// `mayRetry` asks the circuit breaker. A first attempt does not, because the failures of other
-/// sagas may be due to their own input.
-public Progress(StoredSaga stored, String node, Instant now, LongSupplier random, Predicate<SagaAction> mayRetry) {
-this.mayRetry = mayRetry;
+    /// sagas may be due to their own input.
+    public Progress(
+            StoredSaga stored,
+            String node,
+            Instant now,
+            LongSupplier random,
+            Predicate<SagaAction> mayRetry) {
+        this.mayRetry = mayRetry;
         saga = new Draft(stored, node, now);
         outcomes = new Outcomes(saga, random);
     }
@@ -126,13 +131,17 @@ this.mayRetry = mayRetry;
     }
 
     private boolean isDelayedByBreaker(int step, Attempt.Task task) {
-StepRecord record = saga.steps.get(step);
-return record.failures() > 0 && saga.now.isBefore(record.nextAttempt().plus(MAX_BREAKER_DELAY))
-&& !mayRetry.test(task.actionOf(saga.plan.step(step)));
-}
+        StepRecord record = saga.steps.get(step);
+        return record.failures() > 0
+                && saga.now.isBefore(record.nextAttempt().plus(MAX_BREAKER_DELAY))
+                && !mayRetry.test(task.actionOf(saga.plan.step(step)));
+    }
 
-private void start(int step, Attempt.Task task) {
-if (isDelayedByBreaker(step, task)) { delayed.set(step); return; }
+    private void start(int step, Attempt.Task task) {
+        if (isDelayedByBreaker(step, task)) {
+            delayed.set(step);
+            return;
+        }
         saga.change(step, it -> it.attempted(saga.now));
         StepRecord record = saga.steps.get(step);
         boolean compensates = task == Attempt.Task.COMPENSATION;
@@ -176,7 +185,10 @@ if (isDelayedByBreaker(step, task)) { delayed.set(step); return; }
         List<Instant> times = new ArrayList<>();
         for (int step = 0; step < saga.steps.size(); step++) {
             if (!saga.steps.get(step).isWaiting()) continue;
-            times.add(delayed.get(step) ? saga.now.plus(BREAKER_POLL) : saga.steps.get(step).nextAttempt());
+            times.add(
+                    delayed.get(step)
+                            ? saga.now.plus(BREAKER_POLL)
+                            : saga.steps.get(step).nextAttempt());
             times.addAll(deadlinesOf(step));
         }
         return timeUntil(times);

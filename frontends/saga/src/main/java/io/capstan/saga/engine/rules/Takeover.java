@@ -1,9 +1,7 @@
 package io.capstan.saga.engine.rules;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.capstan.client.saga.SagaEvent;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.saga.SagaEvent;
 import io.capstan.client.saga.SagaEvent.Kind;
 import io.capstan.client.saga.SagaState;
 import io.capstan.client.saga.SagaValue;
@@ -13,6 +11,8 @@ import io.capstan.saga.store.SagaRecord;
 import io.capstan.saga.store.StepRecord;
 import io.capstan.saga.store.StoredSaga;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Gives a saga a new lease, because its runner has died or because an operator changes it. So an
 /// operator's request can go to any node, and needs no message to the former runner.
@@ -20,10 +20,10 @@ import java.time.Instant;
 /// Each method returns the saga's next record, or throws why the saga cannot be changed.
 public final class Takeover {
     /// A step that was in flight whenever so many runners in a row went silent may be what ends
-/// them. It waits for an operator, instead of going on to the next node.
-private static final int MAX_LOST_ATTEMPTS = 2;
+    /// them. It waits for an operator, instead of going on to the next node.
+    private static final int MAX_LOST_ATTEMPTS = 2;
 
-private final Draft saga;
+    private final Draft saga;
     private final SagaRecord before;
     private final long runner;
 
@@ -36,34 +36,42 @@ private final Draft saga;
     public SagaRecord fromSilentRunner() {
         takeLease();
         saga.note(Kind.TAKEN_OVER, "from " + before.node());
-if (before.lease().runner() != runner) saga.numbers().forEach(this::blockIfItEndsNodes);
-return saga.record();
-}
+        if (before.lease().runner() != runner) saga.numbers().forEach(this::blockIfItEndsNodes);
+        return saga.record();
+    }
 
-private void blockIfItEndsNodes(int step) {
-List<String> nodes = nodesOfLostAttempts(before.steps().get(step).name());
-if (!before.steps().get(step).isInFlight() || nodes.size() < MAX_LOST_ATTEMPTS) return;
-String why = Draft.cut("its node stopped during each of its last attempts (" + String.join(", ", nodes) + "); see their logs before you resume the saga");
-saga.change(step, it -> it.failed(StepRecord.Activity.BLOCKED, saga.now, why));
-boolean compensates = saga.stateOf(step) == State.COMPENSATING;
-saga.note(step, compensates ? Kind.COMPENSATION_FAILED : Kind.STEP_FAILED, why);
-}
+    private void blockIfItEndsNodes(int step) {
+        List<String> nodes = nodesOfLostAttempts(before.steps().get(step).name());
+        if (!before.steps().get(step).isInFlight() || nodes.size() < MAX_LOST_ATTEMPTS) return;
+        String why =
+                Draft.cut(
+                        "its node stopped during each of its last attempts ("
+                                + String.join(", ", nodes)
+                                + "); see their logs before you resume the saga");
+        saga.change(step, it -> it.failed(StepRecord.Activity.BLOCKED, saga.now, why));
+        boolean compensates = saga.stateOf(step) == State.COMPENSATING;
+        saga.note(step, compensates ? Kind.COMPENSATION_FAILED : Kind.STEP_FAILED, why);
+    }
 
-/// Where the step was started since its last outcome, and since the saga was last resumed or
-/// turned round.
-private List<String> nodesOfLostAttempts(String step) {
-List<String> nodes = new ArrayList<>();
-for (SagaEvent event : before.timeline()) {
-boolean isOwn = event.step().equals(step);
-switch (event.kind()) {
-case STEP_STARTED, COMPENSATION_STARTED -> { if (isOwn) nodes.add(event.node()); }
-case STEP_DONE, STEP_FAILED, COMPENSATION_DONE, COMPENSATION_FAILED -> { if (isOwn) nodes.clear(); }
-case RESUMED, COMPENSATING, EVENTS_LEFT_OUT -> nodes.clear();
-case STARTED, TAKEN_OVER, PAUSED, ENDED -> {}
-}
-}
-return nodes;
-}
+    /// Where the step was started since its last outcome, and since the saga was last resumed or
+    /// turned round.
+    private List<String> nodesOfLostAttempts(String step) {
+        List<String> nodes = new ArrayList<>();
+        for (SagaEvent event : before.timeline()) {
+            boolean isOwn = event.step().equals(step);
+            switch (event.kind()) {
+                case STEP_STARTED, COMPENSATION_STARTED -> {
+                    if (isOwn) nodes.add(event.node());
+                }
+                case STEP_DONE, STEP_FAILED, COMPENSATION_DONE, COMPENSATION_FAILED -> {
+                    if (isOwn) nodes.clear();
+                }
+                case RESUMED, COMPENSATING, EVENTS_LEFT_OUT -> nodes.clear();
+                case STARTED, TAKEN_OVER, PAUSED, ENDED -> {}
+            }
+        }
+        return nodes;
+    }
 
     /// Tries again at once whatever waits. With `skips`, the steps and compensations that need a
     /// decision count as done instead.

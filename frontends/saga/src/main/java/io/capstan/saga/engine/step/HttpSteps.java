@@ -77,8 +77,7 @@ final class HttpSteps {
 
     static AttemptOutcome outcome(Attempt attempt, URI origin, HttpAnswer answer) {
         return switch (answer) {
-            case HttpAnswer.NotSent notSent ->
-                    Kind.FAILED.because(notSent.reason());
+            case HttpAnswer.NotSent notSent -> Kind.FAILED.because(notSent.reason());
             case HttpAnswer.Unknown unknown -> Kind.UNKNOWN.because(unknown.reason());
             case HttpAnswer.Response response when response.status() / 100 == 2 ->
                     new AttemptOutcome.Done(

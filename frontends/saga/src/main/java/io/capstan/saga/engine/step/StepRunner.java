@@ -67,11 +67,12 @@ public final class StepRunner {
     }
 
     /// See [HttpCaller#mayRetry].
-public boolean mayRetry(SagaAction action) {
-return !(action instanceof SagaAction.Http request) || http.mayRetry(HttpSteps.origin(request));
-}
+    public boolean mayRetry(SagaAction action) {
+        return !(action instanceof SagaAction.Http request)
+                || http.mayRetry(HttpSteps.origin(request));
+    }
 
-/// A defect must not leave the saga waiting for an outcome.
+    /// A defect must not leave the saga waiting for an outcome.
     private static void guard(Runnable work, Consumer<AttemptOutcome> then) {
         try {
             work.run();
@@ -80,19 +81,19 @@ return !(action instanceof SagaAction.Http request) || http.mayRetry(HttpSteps.o
         } catch (InvalidSagaException invalid) {
             then.accept(Kind.DENIED.because(String.valueOf(invalid.getMessage())));
         } catch (OutOfMemoryError | StackOverflowError error) {
-// What the attempt held is garbage by now, so the node can go on.
-then.accept(Kind.UNKNOWN.because(exhaustion(error)));
-} catch (RuntimeException | AssertionError defect) {
+            // What the attempt held is garbage by now, so the node can go on.
+            then.accept(Kind.UNKNOWN.because(exhaustion(error)));
+        } catch (RuntimeException | AssertionError defect) {
             then.accept(Kind.UNKNOWN.because("internal error: " + defect));
             throw defect;
         }
     }
 
     private static String exhaustion(VirtualMachineError error) {
-return error instanceof OutOfMemoryError ? "out of memory" : "stack depth limit exceeded";
-}
+        return error instanceof OutOfMemoryError ? "out of memory" : "stack depth limit exceeded";
+    }
 
-private AttemptOutcome transact(Attempt attempt, long queuedNanos) {
+    private AttemptOutcome transact(Attempt attempt, long queuedNanos) {
         Duration time = timeFor(attempt, TRANSACTION_TIME, queuedNanos);
         if (attempt.task() == Attempt.Task.INQUIRY) return keyValues.run(attempt, List.of(), time);
         return switch (attempt.action()) {
@@ -180,9 +181,12 @@ private AttemptOutcome transact(Attempt attempt, long queuedNanos) {
                         KeyOperations.number(values, add.amount());
             }
             case SagaAction.Sql statements -> {
-try { sql.check(owner, statements, TRANSACTION_TIME); }
-catch (OutOfMemoryError | StackOverflowError error) { throw StepFailure.denied(exhaustion(error)); }
-}
+                try {
+                    sql.check(owner, statements, TRANSACTION_TIME);
+                } catch (OutOfMemoryError | StackOverflowError error) {
+                    throw StepFailure.denied(exhaustion(error));
+                }
+            }
             case SagaAction.Http request -> {
                 allowedOrigin(request);
                 if (hasAllValues) HttpSteps.call(attempt, request, request.timeout());

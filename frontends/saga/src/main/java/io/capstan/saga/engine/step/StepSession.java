@@ -20,8 +20,6 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
-import io.capstan.sql.type.TypeKind;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Drives the SQL session of one attempt, as a driver would. Its methods throw `SqlException`.
 final class StepSession implements AutoCloseable {
-    
 
     private final SqlSession session;
 
@@ -112,7 +109,9 @@ final class StepSession implements AutoCloseable {
             @Nullable Object[] row = portal.next();
             List<ResultColumn> columns = prepared.columns().orElse(List.of());
             for (int i = 0; row != null && i < columns.size(); i++)
-                values.addToResult(columns.get(i).name(), SqlValues.toSaga(columns.get(i).type(), row[i], session.typeContext()));
+                values.addToResult(
+                        columns.get(i).name(),
+                        SqlValues.toSaga(columns.get(i).type(), row[i], session.typeContext()));
             while (row != null) row = portal.next();
             String tag = portal.commandTag();
             return Long.parseLong(tag.substring(tag.lastIndexOf(' ') + 1));
@@ -128,14 +127,13 @@ final class StepSession implements AutoCloseable {
             SagaValue value = values.value(statement.parameters().get(i));
             if (value instanceof SagaValue.Null) continue;
             SqlType type = prepared.parameterTypes().get(i);
-String text = SqlValues.toLiteral(type, value);
-if (text.indexOf(0) >= 0) throw StepFailure.denied("parameter $" + (i + 1) + " has a zero byte");
-bound[i] = TextFormat.parse(type, text, session.typeContext());
+            String text = SqlValues.toLiteral(type, value);
+            if (text.indexOf(0) >= 0)
+                throw StepFailure.denied("parameter $" + (i + 1) + " has a zero byte");
+            bound[i] = TextFormat.parse(type, text, session.typeContext());
         }
         return bound;
     }
-
-    
 
     @Override
     public void close() {

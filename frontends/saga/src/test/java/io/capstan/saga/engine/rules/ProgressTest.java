@@ -35,7 +35,7 @@ class ProgressTest {
 
     private Instant now = Instant.ofEpochSecond(1_000);
     private boolean isBreakerOpen;
-private StoredSaga saga = stored(TRIP);
+    private StoredSaga saga = stored(TRIP);
     private Optional<Duration> pause = Optional.empty();
 
     private static SagaStep step(String name) {
@@ -58,7 +58,8 @@ private StoredSaga saga = stored(TRIP);
 
     /// Returns the attempts that start.
     private List<String> turn(SortedMap<Integer, AttemptOutcome> ended) {
-        Progress.Next next = new Progress(saga, "n1", now, () -> 0, _ -> !isBreakerOpen).after(ended);
+        Progress.Next next =
+                new Progress(saga, "n1", now, () -> 0, _ -> !isBreakerOpen).after(ended);
         saga = new StoredSaga(saga.plan(), next.record());
         pause = next.pause();
         return next.attempts().stream()
@@ -77,8 +78,11 @@ private StoredSaga saga = stored(TRIP);
         return turn(new TreeMap<>());
     }
 
-    private List<String> operator(Function<Takeover, SagaRecord> change) { long runner = saga.record().lease().runner() + 1;
-        saga = new StoredSaga(saga.plan(), change.apply(new Takeover(saga, runner, "n" + runner, now)));
+    private List<String> operator(Function<Takeover, SagaRecord> change) {
+        long runner = saga.record().lease().runner() + 1;
+        saga =
+                new StoredSaga(
+                        saga.plan(), change.apply(new Takeover(saga, runner, "n" + runner, now)));
         return turn(new TreeMap<>());
     }
 
@@ -163,39 +167,39 @@ private StoredSaga saga = stored(TRIP);
         assertThat(state()).isEqualTo(SagaState.FAILED);
     }
 
-@Test
-void aStepThatLostItsNodeTwiceInARowWaitsForAnOperator() {
-start(TRIP.then(step("a")));
-assertThat(operator(Takeover::fromSilentRunner)).containsExactly("a");
+    @Test
+    void aStepThatLostItsNodeTwiceInARowWaitsForAnOperator() {
+        start(TRIP.then(step("a")));
+        assertThat(operator(Takeover::fromSilentRunner)).containsExactly("a");
 
-assertThat(operator(Takeover::fromSilentRunner)).isEmpty();
-assertThat(state()).isEqualTo(SagaState.PAUSED);
-assertThat(saga.record().status().detail()).contains("step a", "its node stopped");
+        assertThat(operator(Takeover::fromSilentRunner)).isEmpty();
+        assertThat(state()).isEqualTo(SagaState.PAUSED);
+        assertThat(saga.record().status().detail()).contains("step a", "its node stopped");
 
-assertThat(operator(it -> it.resume("root", false))).containsExactly("a");
-assertThat(operator(Takeover::fromSilentRunner)).containsExactly("a");
-}
+        assertThat(operator(it -> it.resume("root", false))).containsExactly("a");
+        assertThat(operator(Takeover::fromSilentRunner)).containsExactly("a");
+    }
 
-@Test
-void anOutcomeBetweenTwoTakeoversClearsAStep() {
-start(TRIP.then(SagaStep.of("a", CALL)));
-operator(Takeover::fromSilentRunner);
-end(0, UNKNOWN.because("timeout"));
-afterPause();
+    @Test
+    void anOutcomeBetweenTwoTakeoversClearsAStep() {
+        start(TRIP.then(SagaStep.of("a", CALL)));
+        operator(Takeover::fromSilentRunner);
+        end(0, UNKNOWN.because("timeout"));
+        afterPause();
 
-assertThat(operator(Takeover::fromSilentRunner)).containsExactly("a");
-}
+        assertThat(operator(Takeover::fromSilentRunner)).containsExactly("a");
+    }
 
-@Test
-void anOpenBreakerDelaysOnlyRetriesAndCostsNoAttempt() {
-isBreakerOpen = true;
-assertThat(start(TRIP.then(SagaStep.of("a", CALL)))).containsExactly("a");
-end(0, FAILED.because("refused"));
-SagaRecord waiting = saga.record();
+    @Test
+    void anOpenBreakerDelaysOnlyRetriesAndCostsNoAttempt() {
+        isBreakerOpen = true;
+        assertThat(start(TRIP.then(SagaStep.of("a", CALL)))).containsExactly("a");
+        end(0, FAILED.because("refused"));
+        SagaRecord waiting = saga.record();
 
-for (int second = 0; second < 60; second++) assertThat(afterPause()).isEmpty();
+        for (int second = 0; second < 60; second++) assertThat(afterPause()).isEmpty();
 
-assertThat(saga.record()).isEqualTo(waiting);
-assertThat(afterPause()).containsExactly("a");
-}
+        assertThat(saga.record()).isEqualTo(waiting);
+        assertThat(afterPause()).containsExactly("a");
+    }
 }
