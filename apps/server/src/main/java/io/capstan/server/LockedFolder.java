@@ -3,6 +3,7 @@ package io.capstan.server;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.recovery.StoppedFolder;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.PortFailure;
@@ -53,6 +54,11 @@ public final class LockedFolder implements StoppedFolder, AutoCloseable {
     @Override
     public String name() {
         return path.toString();
+    }
+
+    @Override
+    public HybridTime now() {
+        return HybridTime.ofMillis(System.currentTimeMillis());
     }
 
     @Override

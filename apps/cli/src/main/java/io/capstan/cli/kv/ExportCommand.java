@@ -101,6 +101,11 @@ final class ExportCommand implements Callable<Integer> {
             failed(
                     "note: to read these rows back as they are, import needs "
                             + rows.importOptions());
+        if (exporter.expiring() > 0)
+            failed(
+                    "note: the export lacks the expiry times of "
+                            + exporter.expiring()
+                            + " of its rows; capstan backup create keeps them");
         if (!toOutput()) terminal.out().println(count(exporter));
         return ExitCode.OK;
     }

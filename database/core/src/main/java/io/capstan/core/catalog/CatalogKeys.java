@@ -24,6 +24,7 @@ import io.capstan.core.id.TableId;
 /// | `next/table`, `next/shard`, `next/job` | the next free id, eight bytes |
 /// | `cluster/version` | the format version that all nodes may use, eight bytes |
 /// | `cluster/wanted-version` | the version to which the cluster is being raised, eight bytes |
+/// | `cluster/recovered` | the time of the last `capstan recover`, eight bytes |
 /// | `access/roles` | every [io.capstan.core.access.Role]; only administrators may read it |
 ///
 /// [JobKeys] has further ones.
@@ -59,6 +60,7 @@ public final class CatalogKeys {
     public static final Bytes NEXT_JOB = Bytes.utf8("next/job");
     public static final Bytes CLUSTER_VERSION = Bytes.utf8("cluster/version");
     public static final Bytes WANTED_VERSION = Bytes.utf8("cluster/wanted-version");
+    public static final Bytes RECOVERED = Bytes.utf8("cluster/recovered");
 
     private CatalogKeys() {}
 

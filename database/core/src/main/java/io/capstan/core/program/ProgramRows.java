@@ -62,6 +62,14 @@ public final class ProgramRows {
         return time;
     }
 
+    /// When the [HistoryEpoch] of the first partition began; [HybridTime#ZERO] if its history never
+    /// broke. It costs nothing, so that earlier entries keep their results.
+    public HybridTime epoch() {
+        return stored(HistoryEpoch.key(keys.from()))
+                .map(row -> new HybridTime(row.value().longAt(0)))
+                .orElse(HybridTime.ZERO);
+    }
+
     /// The same numbers on every replica. They are not secret. This is SplitMix64.
     public long random() {
         randomState += 0x9e3779b97f4a7c15L;

@@ -13,7 +13,8 @@ import java.util.Optional;
 /// them. In other tables it is empty.
 ///
 /// `expiry`: the time from which the value counts as deleted, if its put had an [Expiry]; otherwise
-/// [HybridTime#ZERO].
+/// [HybridTime#ZERO]. A scan gives [HybridTime#MAX] to a value that never expires although its
+/// table has a `ttl`.
 public record Row(Bytes key, Bytes value, HybridTime version, Bytes context, HybridTime expiry) {
     public Row(Bytes key, Bytes value, HybridTime version, Bytes context) {
         this(key, value, version, context, HybridTime.ZERO);
@@ -29,7 +30,9 @@ public record Row(Bytes key, Bytes value, HybridTime version, Bytes context, Hyb
     }
 
     public Optional<Instant> expiresAt() {
-        return expires() ? Optional.of(Instant.ofEpochMilli(expiry.millis())) : Optional.empty();
+        return expires() && !expiry.equals(HybridTime.MAX)
+                ? Optional.of(Instant.ofEpochMilli(expiry.millis()))
+                : Optional.empty();
     }
 
     public boolean isExpiredAt(HybridTime time) {

@@ -85,7 +85,12 @@ final class ShardFeed {
     /// [time][WaitingPoll#timeToProve].
     Optional<Outcome> step(WaitingPoll waiting, CurrentTime now) {
         KeyRange bounds = slot.store.descriptor().range();
-        Optional<Outcome> refusal = slot.store.refusalOfAll();
+        Optional<Outcome> refusal =
+                slot.store
+                        .refusalOfAll()
+                        .or(() ->
+                                new HistoryStart(catalog, slot.store.descriptor().table())
+                                        .refusal(waiting.spans, now.hybrid()));
         if (refusal.isPresent()) return refusal;
         if (!bounds.contains(waiting.poll.range().from()))
             return refused(ErrorCode.SHARD_MOVED, slot.shard() + " was split or merged; retry");

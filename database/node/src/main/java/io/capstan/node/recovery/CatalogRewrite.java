@@ -9,6 +9,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
@@ -23,6 +24,7 @@ import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.BoundsKeys;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.copy.CopyRows;
 import io.capstan.node.control.epoch.EpochRows;
 import io.capstan.node.control.job.Jobs;
 import java.util.List;
@@ -41,6 +43,30 @@ final class CatalogRewrite {
         rows = new TreeMap<>(old.rows());
     }
 
+    /// The catalog with its running online copies cancelled. Until the switch the source has all
+    /// rows, and the target only some.
+    static Catalog withoutCopies(Catalog catalog) {
+        var rewrite = new CatalogRewrite(catalog);
+        for (TableCopy copy : catalog.copies().running())
+            rewrite.apply(new CopyRows(catalog).cancellation(copy));
+        var rest = new Catalog();
+        rest.replaceAll(rewrite.rows, catalog.version());
+        return rest;
+    }
+
+    private void apply(List<Mutation> changes) {
+        for (Mutation change : changes)
+            rows.compute(
+                    change.key(),
+                    (_, _) -> change instanceof Mutation.Put put ? put.value() : null);
+    }
+
+    /// Readers of feeds may have got writes that are lost, so no feed continues from before this
+    /// time.
+    void setRecoveryTime(HybridTime time) {
+        rows.put(CatalogKeys.RECOVERED, Bytes.ofLong(time.value()));
+    }
+
     SortedMap<Bytes, Bytes> rows() {
         return rows;
     }
@@ -54,11 +80,7 @@ final class CatalogRewrite {
 
     /// A drained survivor may have to hold replicas now.
     void endJobs(HybridTime now) {
-        for (Job job : Jobs.unfinished(old))
-            for (Mutation change : Jobs.store(job.failed(INTERRUPTED), now))
-                rows.compute(
-                        change.key(),
-                        (_, _) -> change instanceof Mutation.Put put ? put.value() : null);
+        for (Job job : Jobs.unfinished(old)) apply(Jobs.store(job.failed(INTERRUPTED), now));
         for (JobEntry job : old.jobs())
             if (job.isRunning())
                 rows.put(

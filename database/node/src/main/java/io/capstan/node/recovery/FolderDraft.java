@@ -250,7 +250,7 @@ final class FolderDraft {
         }
     }
 
-    Inventory inventory() {
+    Inventory inventory(HybridTime time) {
         return new Inventory(
                 identity.cluster(),
                 identity.id(),
@@ -259,7 +259,8 @@ final class FolderDraft {
                         catalogTerm, catalog.version(), new TreeMap<>(catalog.rows())),
                 List.copyOf(new PeerProcesses(disk, catalog, Duration.ZERO).nodes()),
                 List.copyOf(copies.values()),
-                commits());
+                commits(),
+                time);
     }
 
     /// A participant that has finished knows the decision as well as the deciding shard.

@@ -1,6 +1,9 @@
 package io.capstan.node.recovery;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -8,9 +11,15 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.program.HistoryEpoch;
+import io.capstan.core.program.Partitions;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardChange;
@@ -100,6 +109,7 @@ final class FolderRewrite {
                                 state.descriptor());
             finishTransactions(state, !parts.getFirst().range().equals(state.descriptor().range()));
             draft.write(state);
+            if (keepsEpochs(state)) beginEpochs(state);
             for (ShardDescriptor part : parts.reversed()) cutOff(state, part);
         }
         if (!isPlanned(shard)) draft.drop(shard);
@@ -123,6 +133,35 @@ final class FolderRewrite {
                         new TransactionCommand.Finish(tag(stamp), attempt, time));
             }
         }
+    }
+
+    private boolean keepsEpochs(ShardStore state) {
+        TableEntry table = plan.old.table(state.descriptor().table()).orElseThrow();
+        return plan.old.clusterVersion() >= Feature.HISTORY_EPOCHS.since()
+                && HistoryEpoch.isKeptIn(table.name(), table.policy());
+    }
+
+    private void beginEpochs(ShardStore state) {
+        HybridTime stamp = HybridTime.max(state.appliedStamp().next(), plan.time);
+        List<Mutation> epochs = new ArrayList<>();
+        Bytes from = Bytes.EMPTY;
+        do {
+            var found =
+                    (Outcome.Done)
+                            state.readAlike(new Query.Scan(from, Bytes.EMPTY, 1, Bytes.EMPTY));
+            List<Row> first = ((Result.Rows) found.result()).rows();
+            if (first.isEmpty()) break;
+            epochs.add(HistoryEpoch.begin(first.getFirst().key(), stamp));
+            from = Partitions.around(first.getFirst().key()).until();
+        } while (!from.isEmpty());
+        // A number of its own, or the dedup record of an earlier recovery would answer it.
+        var tag = new RequestTag(new RequestId(new ClientId(stamp.value()), 1), 1, stamp);
+        draft.apply(
+                state,
+                state.appliedTerm(),
+                stamp,
+                new Command.ConditionalWrite(tag, List.of(), epochs));
+        draft.write(state);
     }
 
     private void cutOff(ShardStore state, ShardDescriptor part) {

@@ -28,6 +28,7 @@ import java.util.zip.CRC32C;
 /// - `incarnation`: how often the node has started, so that a later start makes this outdated.
 /// - `nodes`: all nodes that it has heard of.
 /// - `commits`: the commit times that it knows of transactions that may be unfinished somewhere.
+/// - `time`: when it was taken; [HybridTime#ZERO] if an earlier program took it.
 record Inventory(
         ClusterId cluster,
         NodeId node,
@@ -35,7 +36,8 @@ record Inventory(
         CatalogCopy catalog,
         List<NodeEntry> nodes,
         List<ShardCopy> copies,
-        SortedMap<Attempt, HybridTime> commits) {
+        SortedMap<Attempt, HybridTime> commits,
+        HybridTime time) {
     private static final Bytes FORMAT = Bytes.utf8("capstan survivor 1\n");
 
     /// The rows of the system table at an index of its log. `term` is that of the entry, or 0 if
@@ -48,6 +50,12 @@ record Inventory(
         }
     }
 
+    /// What the folder alone decides.
+    Inventory withoutTime() {
+        return new Inventory(
+                cluster, node, incarnation, catalog, nodes, copies, commits, HybridTime.ZERO);
+    }
+
     Bytes encode() {
         WireWriter out = new WireWriter();
         out.i64(cluster.value()).i64(node.value()).varint(incarnation);
@@ -58,7 +66,8 @@ record Inventory(
         for (ShardCopy copy : copies) write(copy, out);
         out.varint(commits.size());
         commits.forEach(
-                (attempt, time) -> TransactionCodecs.ATTEMPT.write(attempt, out.i64(time.value())));
+                (attempt, at) -> TransactionCodecs.ATTEMPT.write(attempt, out.i64(at.value())));
+        if (time.isAfter(HybridTime.ZERO)) out.i64(time.value());
         Bytes body = out.bytes();
         return new WireWriter().raw(FORMAT).i32(checksum(body)).bytes(body).bytes();
     }
@@ -93,8 +102,9 @@ record Inventory(
             HybridTime time = new HybridTime(in.i64());
             commits.put(TransactionCodecs.ATTEMPT.read(in), time);
         }
+        HybridTime taken = in.remaining() > 0 ? new HybridTime(in.i64()) : HybridTime.ZERO;
         in.requireEnd();
-        return new Inventory(cluster, node, incarnation, catalog, nodes, copies, commits);
+        return new Inventory(cluster, node, incarnation, catalog, nodes, copies, commits, taken);
     }
 
     private static ShardCopy readCopy(NodeId node, WireReader in) {

@@ -2,6 +2,7 @@ package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
@@ -49,7 +50,9 @@ public record PlanSummary(
 
     static PlanSummary of(RecoveryPlan plan) {
         Bytes all =
-                plan.survivors.stream().map(Inventory::encode).reduce(Bytes.EMPTY, Bytes::concat);
+                plan.survivors.stream()
+                        .map(each -> each.withoutTime().encode())
+                        .reduce(Bytes.EMPTY, Bytes::concat);
         List<Attempt> prepared =
                 plan.shards()
                         .flatMap(shard -> shard.source().stream())
@@ -88,6 +91,13 @@ public record PlanSummary(
         SortedMap<String, String> former = PolicyOptions.toOptions(table.policy());
         former.entrySet().removeAll(PolicyOptions.toOptions(recovered).entrySet());
         former.remove("replicas");
+        // A replica that lagged behind an online copy lacks rows of any age.
+        HybridTime copiedAt =
+                plan.old
+                        .copies()
+                        .into(table.id())
+                        .map(TableCopy::completeAt)
+                        .orElse(HybridTime.ZERO);
         return new Table(
                 table.name(),
                 !table.policy().has(Trait.ONE_ORDER),
@@ -100,7 +110,8 @@ public record PlanSummary(
                         .flatMap(shard -> shard.source().stream())
                         .filter(copy -> plan.old.keepsWritesInNewestLog(copy.descriptor()))
                         .map(ShardCopy::stamp)
-                        .reduce(HybridTime::min),
+                        .reduce(HybridTime::min)
+                        .filter(last -> !copiedAt.isAfter(last)),
                 shards.stream()
                         .filter(shard -> shard.loss() == RecoveredShard.Loss.ALL_ROWS)
                         .map(shard -> shard.row().range())

@@ -3,6 +3,7 @@ package io.capstan.node.recovery;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.node.catalog.RequiredVersion;
 import io.capstan.node.identity.Identity;
@@ -45,7 +46,7 @@ public final class Recovery {
             RecoveryMarker.Stage stage = RecoveryMarker.read(folder.disk()).stage();
             if (hasPlan && stage == RecoveryMarker.Stage.DONE) continue;
             FolderDraft draft = new FolderDraft(folder, identity);
-            if (!hasPlan) add(draft.inventory(), folder.name());
+            if (!hasPlan) add(draft.inventory(inventoryTime(folder)), folder.name());
             unfinished.add(folder);
             drafts.add(draft);
         }
@@ -63,9 +64,20 @@ public final class Recovery {
         Identity identity = identity(folder);
         for (Inventory planned : begunPlan(folder))
             if (planned.node().equals(identity.id())) return planned.encode();
-        Bytes inventory = new FolderDraft(folder, identity).inventory().encode();
-        new RecoveryMarker(RecoveryMarker.Stage.COLLECTED, List.of()).write(folder);
+        Bytes inventory =
+                new FolderDraft(folder, identity).inventory(inventoryTime(folder)).encode();
+        new RecoveryMarker(RecoveryMarker.Stage.COLLECTED, List.of(inventory)).write(folder);
         return inventory;
+    }
+
+    /// A collected folder keeps the time in its file, so that all machines make the same plan.
+    private static HybridTime inventoryTime(StoppedFolder folder) {
+        RecoveryMarker marker = RecoveryMarker.read(folder.disk());
+        if (marker.stage() != RecoveryMarker.Stage.COLLECTED) return folder.now();
+        return marker.inventories().stream()
+                .map(own -> Inventory.decode(own).time())
+                .findFirst()
+                .orElse(HybridTime.ZERO);
     }
 
     public static void cancel(StoppedFolder folder) {
@@ -127,6 +139,7 @@ public final class Recovery {
     private static List<Inventory> begunPlan(StoppedFolder folder) {
         Identity identity = identity(folder);
         RecoveryMarker marker = RecoveryMarker.read(folder.disk());
+        if (marker.stage() == RecoveryMarker.Stage.COLLECTED) return List.of();
         List<Inventory> planned = marker.inventories().stream().map(Inventory::decode).toList();
         boolean current =
                 planned.stream()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The file `recovery`: how far a recovery has come in this folder, and the inventories of its
-/// plan.
+/// plan, or its own once it is collected.
 ///
 /// The node does not start between [Stage#COLLECTED] and [Stage#DONE]. It would meet a catalog that
 /// gives its rows to replicas which it does not have yet, and delete them.

@@ -39,7 +39,7 @@ final class RecoveryPlan {
     /// By node id.
     final List<Inventory> survivors;
 
-    /// The newest catalog that has survived.
+    /// The newest catalog that has survived, without its unfinished online copies.
     final Catalog old;
 
     final Catalog catalog = new Catalog();
@@ -51,19 +51,24 @@ final class RecoveryPlan {
     /// The latest time in any survivor's log.
     final HybridTime latest;
 
+    /// When the old cluster had stopped at the latest, by the survivors' clocks.
+    final HybridTime time;
+
     RecoveryPlan(Collection<Inventory> inventories) {
         survivors = inventories.stream().sorted(Comparator.comparing(Inventory::node)).toList();
         copies = survivors.stream().flatMap(each -> each.copies().stream()).toList();
         latest = copies.stream().map(ShardCopy::stamp).reduce(HybridTime.ZERO, HybridTime::max);
+        time = survivors.stream().map(Inventory::time).reduce(latest, HybridTime::max).next();
         survivors.forEach(each -> commits.putAll(each.commits()));
         Inventory newest = withNewestCatalog();
-        old = newest.catalog().open();
+        old = CatalogRewrite.withoutCopies(newest.catalog().open());
         findLostNodes();
         refuseIfNeedless();
 
         CatalogRewrite rewrite = new CatalogRewrite(old);
         lost.values().forEach(rewrite::remove);
         rewrite.endJobs(latest);
+        rewrite.setRecoveryTime(time);
         for (Bytes key : List.of(CatalogKeys.NEXT_TABLE, CatalogKeys.NEXT_JOB))
             rewrite.setCounter(key, rewrite.counter(key) + SKIPPED_IDS);
         var choice =

@@ -3,6 +3,7 @@ package io.capstan.node.recovery;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.time.HybridTime;
 
 /// The data folder of a node that does not run. No host waits for its devices, so the two methods
 /// that make them durable return only when that is done.
@@ -13,6 +14,9 @@ public interface StoppedFolder {
     Disk disk();
 
     KvStore store();
+
+    /// The wall clock of its machine.
+    HybridTime now();
 
     /// What the entries of its log may call.
     default ShardPrograms programs() {

@@ -2,6 +2,7 @@ package io.capstan.node.harness;
 
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.recovery.StoppedFolder;
 
 /// The folder of a node that is down, for a recovery that may crash.
@@ -22,6 +23,11 @@ public final class TestFolder implements StoppedFolder {
     @Override
     public String name() {
         return node.name;
+    }
+
+    @Override
+    public HybridTime now() {
+        return HybridTime.ofMillis(node.clock().wall().millis());
     }
 
     @Override

@@ -174,7 +174,7 @@ public final class TestNode implements HostObserver {
                 && shard.configuration().isVoter(id);
     }
 
-    private Clock clock() {
+    Clock clock() {
         return new Clock() {
             @Override
             public long monotonicNanos() {

@@ -111,6 +111,10 @@ final class DamagedCluster {
 
     void killAll() {
         world.run(Duration.ofMillis(300));
+        killAllAtOnce();
+    }
+
+    void killAllAtOnce() {
         for (TestNode node : world.nodes()) world.kill(node.name);
     }
 

@@ -23,11 +23,13 @@ import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
@@ -228,7 +230,7 @@ public abstract class ReplicaState<M extends Message> {
 
     /// The values of a row that a client gets. If the table keeps concurrent values, each comes
     /// with the context of all of them.
-    public List<Row> visibleRows(VersionedRow row) {
+    public List<Row> visibleRows(VersionedRow row, Query query) {
         List<RowVersion> values = row.values(now.hybrid());
         if (policy.conflict() == ConflictRule.CELLS) return List.of(CellRows.visible(row));
         if (values.isEmpty()) return List.of();
@@ -246,8 +248,16 @@ public abstract class ReplicaState<M extends Message> {
                             each.value().orElseThrow(),
                             each.visibleTimestamp(),
                             context,
-                            each.ownExpiry(policy.ttl())));
+                            shownExpiry(each, query)));
         return shown;
+    }
+
+    /// A backup must tell a value that is older than the table's `ttl` from one that has it.
+    private HybridTime shownExpiry(RowVersion version, Query query) {
+        boolean isExempt = !policy.ttl().isZero() && version.expiry().equals(HybridTime.ZERO);
+        return isExempt && query instanceof Query.Scan
+                ? HybridTime.MAX
+                : version.ownExpiry(policy.ttl());
     }
 
     // ---- timers and refusals ----------------------------------------------------------------

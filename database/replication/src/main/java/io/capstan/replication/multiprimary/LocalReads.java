@@ -206,7 +206,7 @@ final class LocalReads {
         List<Row> shown = new ArrayList<>();
         HybridTime newest = skipped.newest();
         for (VersionedRow row : rows) {
-            shown.addAll(state.visibleRows(row));
+            shown.addAll(state.visibleRows(row, read.query));
             for (RowVersion version : row.versions())
                 newest = HybridTime.max(newest, version.stamp());
         }

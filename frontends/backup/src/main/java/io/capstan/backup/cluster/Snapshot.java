@@ -4,6 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -12,6 +13,7 @@ import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
@@ -31,13 +33,12 @@ import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// Some tables of a cluster as of one timestamp. Tables without transactions cannot be read as of a
 /// time, so their current rows are read.
@@ -63,7 +64,8 @@ public final class Snapshot {
             for (Bytes prefix : List.of(Placement.PREFIX, Directory.PREFIX))
                 placementRows.putAll(client.catalog(ReadOptions.DEFAULT).rows(prefix));
         isTimeChosen = at.isPresent();
-        HybridTime now = hasTransactions ? newestTime() : clusterTime(client);
+        HybridTime now =
+                hasTransactions ? newestTime(client, pointInTimeIds()) : clusterTime(client);
         time = at.map(chosen -> checked(chosen, now)).orElse(now);
         if (!tables.equals(selectedTables(client, selection)))
             inconsistency = Optional.of("a table was created, altered or dropped");
@@ -104,12 +106,7 @@ public final class Snapshot {
     }
 
     /// Asks every shard, because its clock may be ahead of the others.
-    private HybridTime newestTime() {
-        Set<TableId> ids =
-                tables.stream()
-                        .filter(table -> !hasOnlyCurrentRows(table))
-                        .map(TableEntry::id)
-                        .collect(Collectors.toSet());
+    static HybridTime newestTime(CapstanClient client, Collection<TableId> ids) {
         HybridTime newest = clusterTime(client);
         for (ShardDescriptor shard : client.shards())
             if (ids.contains(shard.table()))
@@ -117,6 +114,7 @@ public final class Snapshot {
                         HybridTime.max(
                                 newest,
                                 read(
+                                                client,
                                                 shard.table(),
                                                 shard.range().from(),
                                                 1,
@@ -136,11 +134,14 @@ public final class Snapshot {
 
     /// Keeps the versions of its time until the result is closed, or that time is `maxAge` old.
     public HeldVersions holdVersions(Duration maxAge) {
-        List<TableId> ids =
-                tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
+        List<TableId> ids = pointInTimeIds();
         HeldVersions held = client.transactions().holdVersions(ids, maxAge);
         if (!ids.isEmpty()) held.add(time);
         return held;
+    }
+
+    private List<TableId> pointInTimeIds() {
+        return tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
     }
 
     public HybridTime time() {
@@ -177,7 +178,11 @@ public final class Snapshot {
         RowCursor rows = new CurrentRows(client, current).read();
         return () -> {
             try {
-                return rows.next();
+                SavedRow row = rows.next();
+                // Expiries and quorums were derived from the policy.
+                if (row == null && !client.tables().contains(table))
+                    inconsistency = Optional.of("table " + table.name() + " was altered");
+                return row;
             } finally {
                 requireSame(table, current);
             }
@@ -197,8 +202,10 @@ public final class Snapshot {
                     start,
                     inconsistency.isPresent() ? ReadTime.atLeast(time) : ReadTime.exactly(time));
         } catch (CapstanException e) {
-            if (e.code().equals(Optional.of(ErrorCode.TRANSACTION_CONFLICT)))
+            if (e.code().equals(Optional.of(ErrorCode.TRANSACTION_CONFLICT))) {
                 requireSame(table, client.table(table.name()));
+                if (isTimeChosen) requireHistory(table);
+            }
             if (inconsistency.isPresent()
                     || !e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
             String why =
@@ -216,16 +223,26 @@ public final class Snapshot {
         }
     }
 
+    private void requireHistory(TableEntry table) {
+        for (TableCopy copy : client.catalog(ReadOptions.DEFAULT).copies()) {
+            if (copy.target().id().equals(table.id()) && copy.completeAt().isAfter(time))
+                throw new BackupException(
+                        "the history of table %s before %s is gone: a copy with another policy replaced the table then; name a later time, or restore a backup",
+                        table.name(), Instant.ofEpochMilli(copy.completeAt().millis() + 1));
+        }
+    }
+
     private CapstanClient.Page page(TableEntry table, Bytes start, ReadTime at) {
         var found =
                 (TransactionResult.RowsRead)
-                        read(table.id(), start, TableCursor.PAGE_ROWS, at).result();
+                        read(client, table.id(), start, TableCursor.PAGE_ROWS, at).result();
         return new CapstanClient.Page(
                 found.rows(), found.page().orElseThrow().routingKeys().until());
     }
 
     /// Not a `Transaction`, which ends after an hour and cannot be given a time.
-    private Outcome.Done read(TableId table, Bytes start, int limit, ReadTime at) {
+    private static Outcome.Done read(
+            CapstanClient client, TableId table, Bytes start, int limit, ReadTime at) {
         var query =
                 new TransactionQuery.Read(
                         new RowsToRead.Page(KeyRange.ALL, start, limit), at, Optional.empty());

@@ -6,8 +6,10 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.VersionCopy;
 import java.time.Duration;
@@ -18,8 +20,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a whole table, one page at a time. It leaves out the copies of SQL's version rows, which
-/// are valid only in the database that wrote them.
+/// Reads a whole table, one page at a time. It leaves out the copies of SQL's version rows and the
+/// gateways' epochs, which are valid only in the cluster that wrote them.
 final class TableCursor implements RowCursor {
     /// Small enough not to hold up the other requests of a node.
     static final int PAGE_ROWS = 1024;
@@ -27,6 +29,7 @@ final class TableCursor implements RowCursor {
     private final Partitioning partitioning;
     private final Duration ttl;
     private final boolean isSql;
+    private final boolean hasEpochs;
     private final Function<Bytes, CapstanClient.Page> pages;
     private final Deque<Row> rows = new ArrayDeque<>();
 
@@ -35,6 +38,7 @@ final class TableCursor implements RowCursor {
 
     TableCursor(String table, TablePolicy policy, Function<Bytes, CapstanClient.Page> pages) {
         isSql = KeyspaceNames.belongsToSql(table);
+        hasEpochs = HistoryEpoch.isKeptIn(table, policy);
         partitioning = policy.partitioning();
         ttl = policy.quorum().map(QuorumPolicy::ttl).orElse(Duration.ZERO);
         this.pages = pages;
@@ -45,8 +49,7 @@ final class TableCursor implements RowCursor {
         while (rows.isEmpty()) {
             if (continuation == null) return null;
             CapstanClient.Page page = pages.apply(continuation);
-            for (Row row : page.rows())
-                if (!isSql || !VersionCopy.isCopy(row.key(), row.value())) rows.add(row);
+            for (Row row : page.rows()) if (!isLeftOut(row)) rows.add(row);
             continuation = page.more().isEmpty() ? null : page.more();
         }
         Bytes key = rows.getFirst().key();
@@ -58,8 +61,16 @@ final class TableCursor implements RowCursor {
 
     /// The table's ttl becomes the value's own expiry, so that a restore does not prolong its life.
     private SavedRow.Value value(Row row) {
+        if (row.expiry().equals(HybridTime.MAX))
+            return new SavedRow.Value(row.value(), HybridTime.ZERO);
         boolean usesTtl = !row.expires() && !ttl.isZero();
         return new SavedRow.Value(
                 row.value(), usesTtl ? row.version().plusMillis(ttl.toMillis()) : row.expiry());
+    }
+
+    private boolean isLeftOut(Row row) {
+        return isSql
+                ? VersionCopy.isCopy(row.key(), row.value())
+                : hasEpochs && HistoryEpoch.isKey(row.key());
     }
 }

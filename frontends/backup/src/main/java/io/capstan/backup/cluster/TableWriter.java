@@ -26,6 +26,10 @@ public final class TableWriter {
     private final boolean keepsSiblings;
     private final boolean mergesUpdates;
     private final boolean hasCells;
+
+    /// What keeps the table's ttl from a value that was saved without an expiry.
+    private final Expiry never;
+
     private final BlockWriter blocks;
 
     /// `database` is the one to which the table belongs.
@@ -37,6 +41,8 @@ public final class TableWriter {
         keepsSiblings = conflict != ConflictRule.LWW;
         mergesUpdates = conflict == ConflictRule.CRDT;
         hasCells = conflict == ConflictRule.CELLS;
+        boolean hasTtl = table.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
+        never = hasTtl ? new Expiry.At(HybridTime.MAX) : Expiry.NONE;
         BlockWriter.Sender sender =
                 database.isPresent() && table.policy().has(Trait.TRANSACTIONS)
                         ? rows -> database.get().write(table, rows)
@@ -69,9 +75,7 @@ public final class TableWriter {
         if (wanted.isDeleted()) blocks.add(new Mutation.Delete(key, context));
         for (SavedRow.Value value : wanted.values()) {
             Expiry expiry =
-                    value.expiry().equals(HybridTime.ZERO)
-                            ? Expiry.NONE
-                            : new Expiry.At(value.expiry());
+                    value.expiry().equals(HybridTime.ZERO) ? never : new Expiry.At(value.expiry());
             blocks.add(new Mutation.Put(key, value.bytes(), context, expiry));
         }
     }

@@ -2,6 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.CurrentRows;
+import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
@@ -176,7 +177,7 @@ public final class RestoreJob {
                 });
     }
 
-    /// Without expiries, because a table's ttl gives one to restored values that had none.
+    /// Without expiries, which a value may have got anew from the table's ttl.
     private static List<Bytes> valueBytes(SavedRow row) {
         return row.values().stream().map(SavedRow.Value::bytes).toList();
     }
@@ -309,8 +310,16 @@ public final class RestoreJob {
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
         if (hasDeadlines && options.replace())
             writeRows(name, SavedTable.empty(name, policy), isDeadline, (_, _) -> {});
-        if (writeRows(name, saved, isDeadline.negate(), counter(name, changes)))
-            writeRows(name, saved, isDeadline, (_, _) -> {});
+        var partitions = new RestoredPartitions(client, client.table(name));
+        boolean lacksDeadlines =
+                writeRows(
+                        name,
+                        saved,
+                        isDeadline.negate(),
+                        counter(name, changes)
+                                .andThen((_, row) -> partitions.add(row.routingKey())));
+        partitions.beginEpochs();
+        if (lacksDeadlines) writeRows(name, saved, isDeadline, (_, _) -> {});
     }
 
     /// Returns whether it has left out a row that differs.

@@ -215,10 +215,12 @@ final class StreamOperations {
                                 if (number > page.lastNumber()
                                         && (number < LAST_NUMBER || found.stream().isEnabled()))
                                     throw invalidSequenceNumber();
+                                // A restore or recovery may have undone the record.
                                 if (number > 0
                                         && number < LAST_NUMBER
                                         && !isKept
-                                        && isTrimmed(found.stream().createdMillis(), now))
+                                        && (page.epochMillis() > 0
+                                                || isTrimmed(found.stream().createdMillis(), now)))
                                     throw trimmed();
                                 long from =
                                         type.equals("LATEST")
@@ -233,7 +235,7 @@ final class StreamOperations {
                                                                 slot,
                                                                 from,
                                                                 needed,
-                                                                now)
+                                                                Math.max(now, page.epochMillis()))
                                                         .text());
                             });
                 });
@@ -289,6 +291,10 @@ final class StreamOperations {
                             .map(page -> {
                                 if (isTrimmed(iterator.neededMillis(), call.nowMillis()))
                                     throw trimmed();
+                                if (iterator.issuedMillis() < page.epochMillis())
+                                    throw new ApiException(
+                                            ErrorType.EXPIRED_ITERATOR,
+                                            "Iterator expired. The table was restored or recovered since");
                                 List<StreamRecord> records = page.records();
                                 Json.Obj answer =
                                         new Json.Obj()
@@ -319,7 +325,7 @@ final class StreamOperations {
                                                         iterator.slot(),
                                                         from,
                                                         needed,
-                                                        now)
+                                                        Math.max(now, page.epochMillis()))
                                                 .text());
                             });
                 });

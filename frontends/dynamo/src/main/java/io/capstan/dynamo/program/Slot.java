@@ -1,6 +1,7 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
@@ -108,8 +109,10 @@ final class Slot {
                 rowKey.slice(0, RowKind.PREFIX_BYTES + RowKeys.DIGEST_BYTES));
     }
 
+    /// After a restore or recovery, readers and other slots may know numbers beyond the stored one.
     long lastNumber() {
-        return number(RowKind.SEQUENCE.in(prefix));
+        return Math.max(
+                number(RowKind.SEQUENCE.in(prefix)), HistoryEpoch.firstNumber(rows.epoch()));
     }
 
     private long nextNumber() {

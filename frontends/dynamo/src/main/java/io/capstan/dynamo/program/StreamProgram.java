@@ -26,7 +26,9 @@ public final class StreamProgram {
     ///
     /// @param lastNumber the last number that the slot has given to any change
     /// @param isOpen the slot still adds to this stream
-    public record Page(List<StreamRecord> records, long lastNumber, boolean isOpen) {}
+    /// @param epochMillis when the slot was last restored or recovered; 0 if never
+    public record Page(
+            List<StreamRecord> records, long lastNumber, boolean isOpen, long epochMillis) {}
 
     static void append(Slot slot, ChangeStream stream, StreamRecord record) {
         Bytes key = prefix(slot, stream.createdMillis()).concat(Bytes.ofLong(record.number()));
@@ -55,7 +57,8 @@ public final class StreamProgram {
                         new Page(
                                 ValueCodec.readList(in, _ -> StreamRecord.decode(in.bytes())),
                                 in.varint(),
-                                in.bool()));
+                                in.bool(),
+                                in.remaining() > 0 ? in.varint() : 0));
     }
 
     static void read(Slot slot, WireReader in, WireWriter out) {
@@ -79,5 +82,7 @@ public final class StreamProgram {
         ValueCodec.writeList(out, records, WireWriter::bytes)
                 .varint(slot.lastNumber())
                 .bool(current != null && current.createdMillis() == stream);
+        long epochMillis = slot.rows.epoch().millis();
+        if (epochMillis > 0) out.varint(epochMillis);
     }
 }

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 public final class RowExporter {
     private final Table table;
     private final AtomicLong written = new AtomicLong();
+    private long expiring;
 
     public RowExporter(Table table) {
         this.table = table;
@@ -29,9 +30,15 @@ public final class RowExporter {
         return written.get();
     }
 
+    /// How many of the written rows expire, which no file format says.
+    public long expiring() {
+        return expiring;
+    }
+
     /// `receipts` gets the receipt of each page before its rows are written.
     public void run(ReadOptions options, RowWriter rows, Consumer<Receipt> receipts)
             throws IOException {
+        boolean hasTtl = table.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
         Bytes after = Bytes.EMPTY;
         do {
             Response<CapstanClient.Page> answer =
@@ -41,6 +48,7 @@ public final class RowExporter {
             for (Row row : answer.value().rows()) {
                 rows.write(row.key(), row.value());
                 written.incrementAndGet();
+                if (row.expires() ? row.expiresAt().isPresent() : hasTtl) expiring++;
             }
             after = answer.value().more();
         } while (!after.isEmpty());

@@ -65,18 +65,21 @@ public record CopyRows(Catalog catalog) {
     JobStep cancel(Job cancelled, TableCopy copy) {
         List<Condition> conditions = unchanged(copy.key());
         conditions.addAll(TableRows.sameShards(catalog, copy.target()));
+        catalog.table(copy.source().id())
+                .ifPresent(
+                        source -> conditions.addAll(unchanged(CatalogKeys.table(source.name()))));
+        return new JobStep.Write(cancelled, conditions, cancellation(copy));
+    }
+
+    /// The same without its job and conditions.
+    public List<Mutation> cancellation(TableCopy copy) {
         List<Mutation> mutations = new ArrayList<>(TableRows.removal(catalog, copy.target().id()));
         mutations.add(new Mutation.Delete(holdKey(copy)));
-        if (catalog.table(copy.source().id()).isPresent()) {
-            conditions.addAll(
-                    unchanged(
-                            CatalogKeys.table(
-                                    catalog.table(copy.source().id()).orElseThrow().name())));
-            mutations.add(copy.at(TableCopy.Stage.CANCELLED).put());
-        } else {
-            mutations.add(new Mutation.Delete(copy.key()));
-        }
-        return new JobStep.Write(cancelled, conditions, mutations);
+        mutations.add(
+                catalog.table(copy.source().id()).isPresent()
+                        ? copy.at(TableCopy.Stage.CANCELLED).put()
+                        : new Mutation.Delete(copy.key()));
+        return mutations;
     }
 
     /// Adds what goes with a dropped table. The job of a running copy removes that itself, so it

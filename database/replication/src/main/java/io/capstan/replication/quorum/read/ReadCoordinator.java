@@ -406,7 +406,8 @@ public final class ReadCoordinator {
         ReplicaEvidence evidence =
                 state.evidence(
                         reading.answers.keySet(), reading.asked, levelVerifier.staleness(reading));
-        ReadResult found = reading.found.with(page, reading.skipped, evidence, state);
+        ReadResult found =
+                reading.found.with(reading.query, page, reading.skipped, evidence, state);
         int shown = found.rows().size() - reading.found.rows().size();
         if (reading.query instanceof Query.Scan scan
                 && isWorthContinuing(reading, scan, page, found, shown)) {
@@ -422,7 +423,10 @@ public final class ReadCoordinator {
     /// If most registers of a page are deleted, the scan begins again and skips the final
     /// deletions.
     private void readRegisters(PendingRead reading, ReadPage page) {
-        long deleted = page.rows().stream().filter(row -> state.visibleRows(row).isEmpty()).count();
+        long deleted =
+                page.rows().stream()
+                        .filter(row -> state.visibleRows(row, reading.query).isEmpty())
+                        .count();
         if (reading.query instanceof Query.Scan scan
                 && !reading.skipsDeletedRows
                 && 2 * deleted > page.rows().size()

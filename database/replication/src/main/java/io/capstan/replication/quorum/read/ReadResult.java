@@ -27,13 +27,14 @@ record ReadResult(List<Row> rows, long bytes, SeenRows seen, @Nullable ReplicaEv
     }
 
     /// With one more page, and the deleted rows that were skipped on the way.
-    ReadResult with(ReadPage page, SeenRows skipped, ReplicaEvidence more, QuorumState state) {
+    ReadResult with(
+            Query query, ReadPage page, SeenRows skipped, ReplicaEvidence more, QuorumState state) {
         List<Row> shown = new ArrayList<>(rows);
         SeenRows.Builder all = new SeenRows.Builder().add(seen).add(skipped);
         long size = bytes;
         for (VersionedRow row : page.rows()) {
             all.add(row);
-            List<Row> values = state.visibleRows(row);
+            List<Row> values = state.visibleRows(row, query);
             shown.addAll(values);
             if (!values.isEmpty()) size += row.weight();
         }
