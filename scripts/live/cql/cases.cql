@@ -530,6 +530,27 @@ ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication
 ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 1}
 ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy'}
 ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy'}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy'}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy'}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy'}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 1}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy'}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 2}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 0}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
+ALTER KEYSPACE cases WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 1}
+SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'cases'
 DROP FUNCTION IF EXISTS f
 DROP MATERIALIZED VIEW IF EXISTS f
 DROP AGGREGATE IF EXISTS f

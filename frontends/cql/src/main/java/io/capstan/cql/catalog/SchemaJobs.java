@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What follows a change of the schema: drops the tables that it no longer names or has never come
-/// to name, and fills new indexes. The living CQL node with the least id does it, so another goes
-/// on if that one dies. All jobs may run twice.
+/// to name, declares their replicas, and fills new indexes. The living CQL node with the least id
+/// does it, so another goes on if that one dies. All jobs may run twice.
 public final class SchemaJobs {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -33,12 +33,18 @@ public final class SchemaJobs {
     private final SchemaFollower follower;
     private final SchemaWriter writer;
     private final RowStore store;
+    private final KeyspaceReplicas replicas;
     private final Set<String> awaitingClaim = new TreeSet<>();
     private boolean dropping;
     private boolean building;
 
     public SchemaJobs(
-            GatewayNode node, SchemaFollower follower, SchemaWriter writer, RowStore store) {
+            GatewayNode node,
+            SchemaFollower follower,
+            SchemaWriter writer,
+            RowStore store,
+            KeyspaceReplicas replicas) {
+        this.replicas = replicas;
         this.node = node;
         this.follower = follower;
         this.writer = writer;
@@ -53,6 +59,7 @@ public final class SchemaJobs {
     private void look() {
         var first = writer.gateways().filter(ClusterNode::isAlive).findFirst();
         if (first.isPresent() && !first.get().id().equals(node.view().self())) return;
+        replicas.correct(this::look);
         for (String table : follower.unclaimed())
             if (awaitingClaim.add(table))
                 node.loop().schedule(CLAIM_WAIT, () -> discardIfUnclaimed(table));

@@ -3,6 +3,7 @@ package io.capstan.cql.catalog;
 import static io.capstan.cql.error.CqlException.check;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
@@ -17,7 +18,6 @@ import io.capstan.cql.schema.Schema;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.statement.StoreErrors;
 import io.capstan.cql.store.Level;
-import io.capstan.cql.store.Replication;
 import io.capstan.cql.store.RowStore;
 import io.capstan.cql.store.StoreOutcome;
 import io.capstan.cql.syntax.QualifiedName;
@@ -172,17 +172,11 @@ public final class SchemaWriter {
                                                 schema.version() + 1,
                                                 created,
                                                 number));
-        if (after == null) write.run();
-        else if (before != null && !before.replication().equals(after.replication()))
-            each(
-                    Storage.names(after).iterator(),
-                    (table, done) -> store.alter(table, replication(after), done),
-                    write);
-        else if (created.isEmpty()) write.run();
-        else create(created, replication(after), write);
+        if (after == null || created.isEmpty()) write.run();
+        else create(created, Storage.replication(after), write);
     }
 
-    private void create(List<String> tables, Replication replication, Runnable then) {
+    private void create(List<String> tables, DeclaredReplicas replication, Runnable then) {
         var unclaimed = new ArrayList<Mutation>();
         for (String table : tables)
             unclaimed.add(new Mutation.Put(SchemaRows.unclaimed(table), Bytes.EMPTY));
@@ -196,12 +190,6 @@ public final class SchemaWriter {
                         guarded(() -> each(tables.iterator(), create, then));
                     else fail(notWritten(outcome));
                 });
-    }
-
-    private Replication replication(Keyspace keyspace) {
-        boolean hasRegions =
-                node.view().nodes().stream().anyMatch(each -> !each.locality().region().isEmpty());
-        return hasRegions ? Storage.replication(keyspace) : Replication.of(keyspace.replicas());
     }
 
     private Keyspace withStorage(Keyspace keyspace) {

@@ -31,6 +31,8 @@ public final class Definitions {
     static final int MAX_TABLE_NAME = 222;
     private static final String LOCATOR = "org.apache.cassandra.locator.";
 
+    private static final String FACTOR = "replication_factor";
+
     private final Schema schema;
     private final List<String> dataCenters;
     private final Bytes newId;
@@ -188,7 +190,7 @@ public final class Definitions {
                 case "replication" ->
                         replication =
                                 replication(
-                                        keyspace.name(),
+                                        keyspace,
                                         Options.entries(property.getKey(), property.getValue()));
                 case "durable_writes" ->
                         durable =
@@ -201,7 +203,7 @@ public final class Definitions {
                 keyspace.name(), replication, durable, keyspace.types(), keyspace.tables());
     }
 
-    private SortedMap<String, String> replication(String keyspace, Map<String, String> given) {
+    private SortedMap<String, String> replication(Keyspace keyspace, Map<String, String> given) {
         var options = new TreeMap<>(given);
         String strategy = options.remove("class");
         if (strategy == null)
@@ -211,20 +213,16 @@ public final class Definitions {
         if (!simple && !strategy.equals(LOCATOR + "NetworkTopologyStrategy"))
             throw CqlException.configuration(
                     "Unable to find replication strategy class '{}'", strategy);
-        if (options.isEmpty()) options.put("replication_factor", "1");
-        String everywhere = simple ? null : options.remove("replication_factor");
-        if (everywhere != null)
-            for (String dataCenter : dataCenters) options.putIfAbsent(dataCenter, everywhere);
+        if (simple) options.putIfAbsent(FACTOR, keyspace.replication().getOrDefault(FACTOR, "1"));
+        else expandFactor(options, keyspace.replication());
         for (var option : options.entrySet()) {
-            if (simple
-                    ? !option.getKey().equals("replication_factor")
-                    : !dataCenters.contains(option.getKey())) {
+            if (simple ? !option.getKey().equals(FACTOR) : !dataCenters.contains(option.getKey())) {
                 throw CqlException.configuration(
                         "Unrecognized strategy option {"
                                 + option.getKey()
                                 + "} passed to {} for keyspace {}",
                         strategy.substring(LOCATOR.length()),
-                        keyspace);
+                        keyspace.name());
             }
             if (!option.getValue().matches("-?\\d{1,6}"))
                 throw CqlException.configuration("For input string: \"{}\"", option.getValue());
@@ -234,5 +232,17 @@ public final class Definitions {
         }
         options.put("class", strategy);
         return options;
+    }
+
+    /// A factor for all data centres applies only to those that had none. A statement without any
+    /// number keeps the previous ones.
+    private void expandFactor(
+            SortedMap<String, String> options, SortedMap<String, String> previous) {
+        String everywhere =
+                options.isEmpty() ? previous.getOrDefault(FACTOR, "1") : options.remove(FACTOR);
+        if (everywhere == null) return;
+        for (String dataCenter : dataCenters)
+            options.putIfAbsent(dataCenter, previous.getOrDefault(dataCenter, everywhere));
+        options.values().removeIf("0"::equals);
     }
 }

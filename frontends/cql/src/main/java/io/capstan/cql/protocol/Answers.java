@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Builds the frames that a server sends.
 public final class Answers {
     private static final int RESPONSE = 0x80;
+    private static final int WARNINGS = 0x08;
     private static final int EVENT_STREAM = -1;
     private static final int VOID = 1;
     private static final int ROWS = 2;
@@ -41,6 +42,22 @@ public final class Answers {
         body.accept(out);
         out.setInt32(Frame.HEADER_BYTES - 4, out.length() - Frame.HEADER_BYTES);
         return out.toBytes();
+    }
+
+    /// The same frame with warnings before its message.
+    public static Bytes withWarnings(Bytes frame, List<String> warnings) {
+        if (warnings.isEmpty()) return frame;
+        Bytes body =
+                new BodyWriter()
+                        .strings(warnings)
+                        .raw(frame.slice(Frame.HEADER_BYTES, frame.length()))
+                        .toBytes();
+        return new BodyWriter()
+                .int8(frame.at(0))
+                .int8(WARNINGS)
+                .raw(frame.slice(2, Frame.HEADER_BYTES - Integer.BYTES))
+                .value(body)
+                .toBytes();
     }
 
     public static Bytes error(int stream, CqlException error) {

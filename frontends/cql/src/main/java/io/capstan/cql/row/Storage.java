@@ -1,12 +1,12 @@
 package io.capstan.cql.row;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Index;
 import io.capstan.cql.schema.Keys;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.schema.Table;
-import io.capstan.cql.store.Replication;
 import io.capstan.cql.store.StoredIndex;
 import io.capstan.cql.store.StoredTable;
 import io.capstan.cql.type.CqlType;
@@ -71,15 +71,15 @@ public final class Storage {
         return names;
     }
 
-    public static Replication replication(Keyspace keyspace) {
+    public static DeclaredReplicas replication(Keyspace keyspace) {
         if (keyspace.replication().containsKey("replication_factor"))
-            return Replication.of(keyspace.replicas());
+            return DeclaredReplicas.of(keyspace.replicas());
         var byRegion = new TreeMap<String, Integer>();
         keyspace.replication()
                 .forEach((region, count) -> {
                     if (!region.equals("class")) byRegion.put(region, Integer.parseInt(count));
                 });
-        return Replication.of(byRegion);
+        return DeclaredReplicas.of(byRegion);
     }
 
     public static StoredTable of(Table table) {

@@ -1,5 +1,6 @@
 package io.capstan.cql.session;
 
+import io.capstan.cql.catalog.KeyspaceReplicas;
 import io.capstan.cql.catalog.SchemaFollower;
 import io.capstan.cql.catalog.SchemaJobs;
 import io.capstan.cql.catalog.SchemaWriter;
@@ -18,6 +19,7 @@ public final class CqlNode {
     final RowStore store;
     final SchemaFollower follower;
     final SchemaWriter writer;
+    final KeyspaceReplicas replicas;
     final NodeClock clock;
     final Events events;
     final PreparedStatements prepared = new PreparedStatements();
@@ -31,7 +33,8 @@ public final class CqlNode {
         this.store = store;
         follower = new SchemaFollower(node, SystemKeyspaces.define());
         writer = new SchemaWriter(node, follower, store);
-        jobs = new SchemaJobs(node, follower, writer, store);
+        replicas = new KeyspaceReplicas(node, follower, store);
+        jobs = new SchemaJobs(node, follower, writer, store, replicas);
         clock = new NodeClock(node.loop());
         events = new Events(follower.schema());
     }

@@ -16,10 +16,13 @@ import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
 import io.capstan.serving.session.User;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,9 @@ final class CqlSession implements GatewaySession {
     /// A client that lags behind by so many events is disconnected; it then reads the schema anew.
     private static final int MAX_UNSENT_EVENTS = 10_000;
 
+    /// Drivers log every warning, so writes repeat one only after this time.
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
     private enum Phase {
         NEW,
         CHALLENGED,
@@ -65,6 +71,8 @@ final class CqlSession implements GatewaySession {
     private int window = FIRST_WINDOW;
     private int unsentEvents;
     private boolean hasDeadline;
+    private final Set<String> warnedKeyspaces = new TreeSet<>();
+    private long warnedSinceNanos;
 
     CqlSession(CqlNode shared, ClientConnection connection, RemoteClient client) {
         this.shared = shared;
@@ -79,6 +87,13 @@ final class CqlSession implements GatewaySession {
 
     boolean isEnding() {
         return phase == Phase.ENDING;
+    }
+
+    boolean mayWarnAbout(String written) {
+        long now = shared.node.loop().monotonicNanos();
+        if (now - warnedSinceNanos >= WARNING_INTERVAL.toNanos()) warnedKeyspaces.clear();
+        if (warnedKeyspaces.isEmpty()) warnedSinceNanos = now;
+        return warnedKeyspaces.add(written);
     }
 
     RowStore store() {

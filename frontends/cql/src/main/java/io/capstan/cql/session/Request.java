@@ -10,6 +10,7 @@ import io.capstan.core.access.Privilege;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.ddl.Definitions;
+import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.parser.CqlParser;
@@ -40,6 +41,7 @@ import io.capstan.serving.GatewayNode.Ending;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One request of a client, from its message to its answer. It checks the user's grants.
 final class Request implements Execution {
@@ -59,6 +61,7 @@ final class Request implements Execution {
     private boolean skipsHeading;
     private long writeVersion = NOT_WRITING;
     private boolean answered;
+    private final List<String> warnings = new ArrayList<>();
 
     Request(CqlSession session, int stream, int credit) {
         this.session = session;
@@ -197,12 +200,29 @@ final class Request implements Execution {
                                                 shared.clock.randomLong(),
                                                 shared.clock.randomLong()))
                                 .apply(definition),
-                change ->
-                        answer(
-                                change == null
-                                        ? Response.NOTHING
-                                        : new Response.SchemaChanged(change)),
+                change -> defined(definition, change),
                 this::fail);
+    }
+
+    private void defined(Definition definition, @Nullable SchemaChange change) {
+        String keyspace = Definitions.subject(definition).requireKeyspace();
+        Runnable answer =
+                () -> {
+                    shared.replicas.warning(keyspace).ifPresent(warnings::add);
+                    answer(change == null ? Response.NOTHING : new Response.SchemaChanged(change));
+                };
+        if (definition instanceof Definition.AlterKeyspace alter
+                && alter.properties().containsKey("replication"))
+            shared.replicas.declare(keyspace, then(answer));
+        else answer.run();
+    }
+
+    @Override
+    public void writesTo(Table table) {
+        shared.replicas
+                .warning(table.keyspace())
+                .filter(_ -> session.mayWarnAbout(table.keyspace()))
+                .ifPresent(warnings::add);
     }
 
     private static void requireModifiable(String keyspace) {
@@ -247,7 +267,9 @@ final class Request implements Execution {
 
     @Override
     public void answer(Response response) {
-        finish(Answers.result(stream, response, skipsHeading), Ending.DONE);
+        finish(
+                Answers.withWarnings(Answers.result(stream, response, skipsHeading), warnings),
+                Ending.DONE);
     }
 
     @Override

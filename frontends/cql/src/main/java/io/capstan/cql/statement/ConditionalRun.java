@@ -50,6 +50,7 @@ final class ConditionalRun implements RowStore.Decision {
     }
 
     void start() {
+        execution.writesTo(writes.getFirst().plan.table);
         Level commit = execution.options().level();
         check(
                 execution.options().serialLevel().isSerial(),

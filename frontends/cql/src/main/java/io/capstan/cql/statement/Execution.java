@@ -43,6 +43,9 @@ public interface Execution {
 
     Reader systemRows(Table table);
 
+    /// The answer may then warn that the table lacks replicas.
+    void writesTo(Table table);
+
     /// Lets the node do other work, and then runs the step.
     void later(Runnable step);
 

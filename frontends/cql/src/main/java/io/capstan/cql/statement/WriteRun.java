@@ -55,6 +55,7 @@ final class WriteRun {
             check(
                     level != Level.ANY || !write.plan.needsRow,
                     "Write operation require a read but consistency ANY is not supported on reads");
+            execution.writesTo(write.plan.table);
             rows += (long) write.partitionKeys.size() * Math.max(1, write.slices.size());
         }
         if (rows > MAX_ROWS)

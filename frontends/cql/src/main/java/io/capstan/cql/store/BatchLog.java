@@ -3,6 +3,7 @@ package io.capstan.cql.store;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 /// Cassandra's batch log.
 record BatchLog(TableRequests requests) {
     static final String TABLE = "cql-batches";
-    static final Replication REPLICATION = Replication.of(3);
+    static final DeclaredReplicas REPLICATION = DeclaredReplicas.of(3);
 
     void write(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
         store(

@@ -2,15 +2,18 @@ package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
+import io.capstan.core.locality.DeclaredReplicas;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.policy.QuorumRules;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Creates, alters and drops the tables of the cluster that hold CQL's rows, and the table with the
 /// registers of each.
@@ -42,13 +46,13 @@ record CellTables(TableRequests requests) {
         return requests.node().view();
     }
 
-    void create(String name, Replication replication, Consumer<StoreOutcome> done) {
+    void create(String name, DeclaredReplicas replication, Consumer<StoreOutcome> done) {
         SortedMap<String, String> options = spread(replication);
         options.put("conflict", "cells");
         ensure(name, options, _ -> done.accept(StoreOutcome.DONE), done);
     }
 
-    /// The registers are made for the first conditional write, in the regions of the table.
+    /// The registers are made for the first conditional write, with the replicas of the table.
     void withRegisters(
             TableEntry table, Consumer<TableEntry> ready, Consumer<StoreOutcome> failed) {
         String name = registersOf(table.name());
@@ -57,12 +61,7 @@ record CellTables(TableRequests requests) {
             ready.accept(known.get());
             return;
         }
-        SortedMap<String, Integer> regions = new TreeMap<>();
-        for (ShardDescriptor shard : view().shards(table.id()))
-            for (Member member : shard.holders())
-                regions.put(requests.replicas().regionOf(member.node()), 1);
-        SortedMap<String, String> options =
-                spread(new Replication(table.policy().replicas(), regions));
+        SortedMap<String, String> options = spread(declared(table));
         options.put("conflict", "lww");
         options.put("conditional", "on");
         ensure(name, options, ready, failed);
@@ -78,81 +77,138 @@ record CellTables(TableRequests requests) {
                 .ensureTable(name, options, ready, outcome -> failed.accept(failure(outcome)));
     }
 
-    /// A keyspace may ask for more replicas than there are nodes, and for regions without nodes.
-    SortedMap<String, String> spread(Replication replication) {
-        List<ClusterNode> all = view().nodes();
-        List<ClusterNode> named =
-                all.stream()
-                        .filter(node ->
-                                !node.locality().region().isEmpty()
-                                        && replication
-                                                        .byRegion()
-                                                        .getOrDefault(node.locality().region(), 0)
-                                                > 0)
-                        .toList();
-        int nodes = Math.max(1, named.isEmpty() ? all.size() : named.size());
-        int replicas = Math.clamp(replication.replicas(), 1, nodes);
+    /// A table of an earlier cluster version has no declaration; its first shard stands in.
+    private DeclaredReplicas declared(TableEntry table) {
+        return view().declaredReplicas(table.id())
+                .orElseGet(() -> {
+                    SortedMap<String, Integer> regions = new TreeMap<>();
+                    for (Member member :
+                            view().shards(table.id()).stream()
+                                    .limit(1)
+                                    .flatMap(shard -> shard.holders().stream())
+                                    .toList())
+                        regions.merge(
+                                DeclaredReplicas.regionOf(
+                                        new Locality(
+                                                requests.replicas().regionOf(member.node()), "")),
+                                1,
+                                Integer::sum);
+                    return DeclaredReplicas.of(regions);
+                });
+    }
+
+    /// The options of a new table. A keyspace may ask for more replicas than there are nodes.
+    SortedMap<String, String> spread(DeclaredReplicas declared) {
+        List<Locality> all = view().nodes().stream().map(ClusterNode::locality).toList();
+        DeclaredReplicas applied = declared.among(all);
+        List<Locality> named =
+                all.stream().filter(node -> applied.heldBy(List.of(node)) > 0).toList();
         SortedMap<String, String> options = new TreeMap<>();
         options.put("replication", QuorumRules.INSTANCE.name());
         options.put("partitioning", "prefix");
-        options.put("replicas", Integer.toString(replicas));
-        options.put("shards", Integer.toString(Math.clamp(nodes, MIN_SHARDS, MAX_SHARDS)));
-        if (!named.isEmpty() && named.size() < all.size())
+        options.put(
+                "replicas",
+                Integer.toString(Math.clamp(applied.heldBy(all), 1, PolicyOptions.MAX_REPLICAS)));
+        options.put("shards", Integer.toString(Math.clamp(named.size(), MIN_SHARDS, MAX_SHARDS)));
+        if (view().allows(Feature.DECLARED_REPLICAS))
+            options.put(DeclaredReplicas.OPTION, declared.optionValue());
+        else if (!applied.byRegion().isEmpty()
+                && named.stream().noneMatch(node -> node.region().isEmpty()))
             options.put(
                     Placement.PLACES,
                     named.stream()
-                            .map(node -> "region=" + node.locality().region())
+                            .map(node -> "region=" + node.region())
                             .distinct()
                             .sorted()
                             .collect(Collectors.joining(",")));
         return options;
     }
 
-    void alter(String name, Replication replication, Consumer<StoreOutcome> done) {
-        SortedMap<String, String> wanted = spread(replication);
+    /// Declares the replicas of the table and of its registers.
+    void alter(String name, DeclaredReplicas declared, Consumer<StoreOutcome> done) {
         requests.withTable(
                 name,
                 table ->
-                        alter(
-                                table,
-                                wanted,
-                                altered -> {
-                                    Optional<TableEntry> registers =
-                                            view().table(registersOf(name));
-                                    if (altered instanceof StoreOutcome.Done
-                                            && registers.isPresent())
-                                        alter(registers.get(), wanted, done);
-                                    else done.accept(altered);
-                                }),
+                        administer(
+                                Stream.concat(
+                                                Stream.of(table),
+                                                view().table(registersOf(name)).stream())
+                                        .flatMap(each ->
+                                                (view().allows(Feature.DECLARED_REPLICAS)
+                                                                ? List.of(
+                                                                        place(
+                                                                                each,
+                                                                                DeclaredReplicas
+                                                                                        .OPTION,
+                                                                                declared
+                                                                                        .optionValue()))
+                                                                : stepsWithoutDeclaration(
+                                                                        each, spread(declared)))
+                                                        .stream())
+                                        .toList()
+                                        .iterator(),
+                                done),
                 done);
     }
 
-    /// Fewer replicas must fit the new places before those are set, and more need the places first.
-    void alter(TableEntry table, SortedMap<String, String> wanted, Consumer<StoreOutcome> done) {
+    /// Until an upgrade is finished, a table is fitted to the nodes of this moment. Fewer replicas
+    /// must fit the new places before those are set, and more need the places first.
+    private List<AdminOperation.ClusterAdminOperation> stepsWithoutDeclaration(
+            TableEntry table, SortedMap<String, String> wanted) {
         String replicas = wanted.getOrDefault("replicas", "1");
-        List<AdminOperation.ClusterAdminOperation> steps = new ArrayList<>();
-        if (view().nodes().stream().anyMatch(node -> !node.locality().region().isEmpty()))
-            steps.add(
-                    new AdminOperation.PlaceTable(
-                            table.name(),
-                            new TreeMap<>(
-                                    Collections.singletonMap(
-                                            Placement.PLACES,
-                                            wanted.getOrDefault(Placement.PLACES, "none")))));
+        List<AdminOperation.ClusterAdminOperation> steps =
+                new ArrayList<>(
+                        List.of(
+                                place(
+                                        table,
+                                        Placement.PLACES,
+                                        wanted.getOrDefault(Placement.PLACES, "none"))));
         int growth = Integer.parseInt(replicas) - table.policy().replicas();
-        if (growth != 0) {
-            PolicyCheck check =
-                    AlterRules.apply(
-                            table.policy(), Collections.singletonMap("replicas", replicas));
-            if (!(check instanceof PolicyCheck.Accepted accepted)) {
-                done.accept(new StoreOutcome.Invalid(check.toString()));
-                return;
-            }
+        if (growth != 0
+                && AlterRules.apply(table.policy(), Collections.singletonMap("replicas", replicas))
+                        instanceof PolicyCheck.Accepted accepted)
             steps.add(
-                    growth > 0 ? steps.size() : 0,
+                    growth > 0 ? 1 : 0,
                     new AdminOperation.AlterTable(table.name(), table.policy(), accepted.policy()));
+        return steps;
+    }
+
+    private static AdminOperation.ClusterAdminOperation place(
+            TableEntry table, String option, String value) {
+        return new AdminOperation.PlaceTable(
+                table.name(), new TreeMap<>(Collections.singletonMap(option, value)));
+    }
+
+    /// Gives the batch log and the registers the declarations that they lack: after an upgrade or a
+    /// restore, or because their table got another.
+    void declareOwnTables(Runnable then) {
+        List<AdminOperation.ClusterAdminOperation> steps = new ArrayList<>();
+        if (view().allows(Feature.DECLARED_REPLICAS))
+            view().table(BatchLog.TABLE)
+                    .filter(log -> view().declaredReplicas(log.id()).isEmpty())
+                    .ifPresent(log ->
+                            steps.add(
+                                    place(
+                                            log,
+                                            DeclaredReplicas.OPTION,
+                                            DeclaredReplicas.of(
+                                                            Math.max(
+                                                                    BatchLog.REPLICATION.total(),
+                                                                    log.policy().replicas()))
+                                                    .optionValue())));
+        for (TableEntry table : view().tables("cql.")) {
+            Optional<DeclaredReplicas> declared = view().declaredReplicas(table.id());
+            Optional<TableEntry> registers = view().table(registersOf(table.name()));
+            if (declared.isPresent()
+                    && registers.isPresent()
+                    && !declared.equals(view().declaredReplicas(registers.get().id())))
+                steps.add(
+                        place(
+                                registers.get(),
+                                DeclaredReplicas.OPTION,
+                                declared.get().optionValue()));
         }
-        administer(steps.iterator(), done);
+        administer(steps.iterator(), _ -> then.run());
     }
 
     void drop(String name, Consumer<StoreOutcome> done) {

@@ -1,6 +1,7 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.session.User;
@@ -45,13 +46,13 @@ public final class ClusterRowStore implements RowStore {
 
     /// The batch log is made now, so that it is there when the cluster is cut in two.
     @Override
-    public void create(String table, Replication replication, Consumer<StoreOutcome> done) {
+    public void create(String table, DeclaredReplicas replication, Consumer<StoreOutcome> done) {
         new BatchLog(requests)
                 .withLog(_ -> new CellTables(requests).create(table, replication, done), done);
     }
 
     @Override
-    public void alter(String table, Replication replication, Consumer<StoreOutcome> done) {
+    public void alter(String table, DeclaredReplicas replication, Consumer<StoreOutcome> done) {
         new CellTables(requests).alter(table, replication, done);
     }
 

@@ -48,24 +48,23 @@ final class Replay {
     }
 
     void start() {
+        requests.after(BATCH_INTERVAL, this::declareOwnTables);
         requests.after(BATCH_INTERVAL, this::replayBatches);
         requests.after(REGISTER_INTERVAL, () -> replayRegisters(List.of()));
     }
 
     private void replayBatches() {
         Optional<TableEntry> log = view.table(BatchLog.TABLE);
-        log.ifPresent(this::growWithCluster);
+
         scanAll(
                 log.stream().toList(),
                 this::replayBatch,
                 () -> requests.after(BATCH_INTERVAL, this::replayBatches));
     }
 
-    private void growWithCluster(TableEntry log) {
-        CellTables tables = new CellTables(requests);
-        if (log.policy().replicas()
-                < Math.min(BatchLog.REPLICATION.replicas(), view.nodes().size()))
-            tables.alter(log, tables.spread(BatchLog.REPLICATION), _ -> {});
+    private void declareOwnTables() {
+        new CellTables(requests)
+                .declareOwnTables(() -> requests.after(BATCH_INTERVAL, this::declareOwnTables));
     }
 
     /// A replica that was away may show a batch that is long done, and whose rows were deleted

@@ -1,5 +1,6 @@
 package io.capstan.cql.store;
 
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.serving.session.User;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,13 +13,13 @@ public interface RowStore {
     RowStore as(User user);
 
     /// Creates the table, or the table of an index, unless it exists.
-    void create(String table, Replication replication, Consumer<StoreOutcome> done);
+    void create(String table, DeclaredReplicas replication, Consumer<StoreOutcome> done);
 
     /// Drops the table, if it exists.
     void drop(String table, Consumer<StoreOutcome> done);
 
-    /// Begins to change the number and places of the table's replicas.
-    void alter(String table, Replication replication, Consumer<StoreOutcome> done);
+    /// Declares the table's replicas; the cluster then changes them.
+    void alter(String table, DeclaredReplicas replication, Consumer<StoreOutcome> done);
 
     /// Writes the updates, of which each is atomic. If they are `logged`, and one takes effect, all
     /// do sooner or later.

@@ -2,6 +2,7 @@ package io.capstan.cql.system;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.cql.schema.Keys;
 import io.capstan.cql.type.Addresses;
 import io.capstan.cql.type.Uuids;
@@ -50,7 +51,7 @@ public record Peer(ClusterNode node, Address client, Address internal) {
     }
 
     public static String dataCenter(ClusterNode node) {
-        return node.locality().region().isEmpty() ? "datacenter1" : node.locality().region();
+        return DeclaredReplicas.regionOf(node.locality());
     }
 
     String rack() {

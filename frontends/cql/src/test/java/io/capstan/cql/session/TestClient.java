@@ -1,11 +1,15 @@
 package io.capstan.cql.session;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.Locality;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.cql.CqlGateway;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
+import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.stream.Stream;
 /// A connection to a simulated node, whose calls wait for their answers.
 final class TestClient {
     final TcpClient socket;
+    final List<String> warnings = new ArrayList<>();
     private final GatewayCluster cluster;
 
     /// A frame from the node.
@@ -24,6 +29,18 @@ final class TestClient {
         this.cluster = cluster;
         socket = cluster.gateways().connect(place);
         call(Frame.STARTUP, new BodyWriter().int16(1).string("CQL_VERSION").string("3.0.0"));
+    }
+
+    /// A cluster with a node for each of these regions; an empty name is none.
+    static GatewayCluster cluster(String... regions) {
+        return new GatewayCluster(
+                regions.length,
+                GatewayKind.CQL,
+                CqlGateway::new,
+                world -> {
+                    world.runShardProgramsWith(CqlGateway.register(ShardPrograms.BUILT_IN));
+                    world.setLocalities(place -> new Locality(regions[place - 1], ""));
+                });
     }
 
     static Bytes frame(int stream, int opcode, BodyWriter body) {
@@ -47,10 +64,9 @@ final class TestClient {
                         && socket.unread().length()
                                 >= Frame.HEADER_BYTES + socket.unread().intAt(5));
         Bytes header = socket.take(Frame.HEADER_BYTES);
-        return new Answer(
-                (short) header.intAt(0),
-                header.at(4),
-                new BodyReader(socket.take(header.intAt(5)), ErrorKind.SERVER, "answer"));
+        var body = new BodyReader(socket.take(header.intAt(5)), ErrorKind.SERVER, "answer");
+        if (header.at(1) != 0) warnings.addAll(body.strings());
+        return new Answer((short) header.intAt(0), header.at(4), body);
     }
 
     /// Throws the error that the node answers with.

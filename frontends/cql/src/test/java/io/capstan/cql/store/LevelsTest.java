@@ -4,6 +4,7 @@ import static io.capstan.cql.store.Stores.partition;
 import static io.capstan.cql.store.Stores.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Locality;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ class LevelsTest {
                         world ->
                                 world.setLocalities(
                                         place -> new Locality(place <= 2 ? "eu" : "us", "")));
-        Replication both = Replication.of(new TreeMap<>(Map.of("eu", 2, "us", 2)));
+        DeclaredReplicas both = DeclaredReplicas.of(new TreeMap<>(Map.of("eu", 2, "us", 2)));
         assertEquals(
                 StoreOutcome.DONE,
                 stores.await(done -> stores.at(1).create("cql.k.t", both, done)));
@@ -43,7 +44,7 @@ class LevelsTest {
         Stores stores = new Stores(3);
         assertEquals(
                 StoreOutcome.DONE,
-                stores.await(done -> stores.at(1).create("cql.k.t", Replication.of(1), done)));
+                stores.await(done -> stores.at(1).create("cql.k.t", DeclaredReplicas.of(1), done)));
         StoredTable table = new StoredTable("cql.k.t", false, List.of());
         stores.cluster.runFor(Duration.ofSeconds(1));
         stores.isolate(3);
@@ -52,7 +53,7 @@ class LevelsTest {
         stores.heal();
         assertEquals(
                 StoreOutcome.DONE,
-                stores.await(done -> stores.at(1).alter("cql.k.t", Replication.of(3), done)));
+                stores.await(done -> stores.at(1).alter("cql.k.t", DeclaredReplicas.of(3), done)));
         stores.cluster.runFor(Duration.ofSeconds(40));
         assertEquals(9, stores.read(2, Level.THREE, Stores.all(table)).size());
     }

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -65,7 +66,8 @@ final class Stores {
 
     StoredTable create(String name, boolean clustered, StoredIndex... indexes) {
         for (StoredIndex index : indexes) create(index.name(), true);
-        assertEquals(StoreOutcome.DONE, await(done -> at(1).create(name, Replication.of(3), done)));
+        assertEquals(
+                StoreOutcome.DONE, await(done -> at(1).create(name, DeclaredReplicas.of(3), done)));
         return new StoredTable(name, clustered, List.of(indexes));
     }
 

@@ -1,10 +1,12 @@
 package io.capstan.serving.cluster;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
@@ -27,6 +29,11 @@ public interface ClusterView {
 
     /// The tables whose names begin with this prefix.
     List<TableEntry> tables(String prefix);
+
+    /// Whether the cluster's version has the feature.
+    boolean allows(Feature feature);
+
+    Optional<DeclaredReplicas> declaredReplicas(TableId table);
 
     /// In the order of their keys.
     List<ShardDescriptor> shards(TableId table);

@@ -5,10 +5,12 @@ import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
@@ -112,6 +114,16 @@ final class HostView implements ClusterView {
         return catalog.tables().stream()
                 .filter(table -> table.name().startsWith(prefix) && !TableCreation.isForeign(table))
                 .toList();
+    }
+
+    @Override
+    public boolean allows(Feature feature) {
+        return catalog.clusterVersion() >= feature.since();
+    }
+
+    @Override
+    public Optional<DeclaredReplicas> declaredReplicas(TableId table) {
+        return DeclaredReplicas.in(catalog.rows(), table);
     }
 
     @Override

@@ -5,8 +5,9 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyCheck;
@@ -58,7 +59,13 @@ record TableCreation(
     private void create() {
         SortedMap<String, String> policy = new TreeMap<>(options);
         SortedMap<String, String> placement = new TreeMap<>(options);
-        placement.keySet().retainAll(List.of(Placement.PLACES, Placement.LEADER_PREFERENCE));
+        placement
+                .keySet()
+                .retainAll(
+                        List.of(
+                                Placement.PLACES,
+                                Placement.LEADER_PREFERENCE,
+                                DeclaredReplicas.OPTION));
         policy.keySet().removeAll(placement.keySet());
         int nodes = cluster.view().nodes().size();
         boolean isShort =
@@ -78,10 +85,11 @@ record TableCreation(
             TablePolicy policy, SortedMap<String, String> placement, boolean isShort) {
         var table =
                 new AdminOperation.CreateTable(name, policy, options.containsKey("consistency"));
-        if (!placement.isEmpty()) return new AdminOperation.CreatePlacedTable(table, placement);
-        return isShort && policy.has(Trait.ONE_ORDER)
-                ? new AdminOperation.CreateGrowingTable(table)
-                : table;
+        if (placement.isEmpty())
+            return isShort ? new AdminOperation.CreateGrowingTable(table) : table;
+        if (isShort && cluster.view().allows(Feature.DECLARED_REPLICAS))
+            placement.putIfAbsent(DeclaredReplicas.OPTION, DeclaredReplicas.DEFAULT.optionValue());
+        return new AdminOperation.CreatePlacedTable(table, placement);
     }
 
     private void created(Outcome outcome) {
