@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.Readers;
 import io.capstan.core.request.Request;
@@ -76,6 +77,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /// One running node: a host with its six ports, its thread, its admin port and its SQL port.
@@ -190,6 +192,7 @@ public final class NodeRunner implements AutoCloseable {
                                     ScanProgramRunner.INSTANCE,
                                     BackgroundPriorities::lowerThisThread,
                                     this::readFinished));
+            var memory = new NodeMemory(settings.memoryBytes(), new AtomicLong()::addAndGet);
             Ports ports =
                     new Ports(
                             links,
@@ -198,7 +201,8 @@ public final class NodeRunner implements AutoCloseable {
                             readers,
                             clock,
                             new SystemEntropy(),
-                            GatewayPrograms.all());
+                            GatewayPrograms.all(),
+                            memory);
             NodeMetrics metrics = telemetry.metrics();
             metrics.registerCounter(
                     NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);
@@ -240,6 +244,7 @@ public final class NodeRunner implements AutoCloseable {
                                     local,
                                     security,
                                     settings.sql(),
+                                    memory,
                                     new TemporaryFolder(
                                             settings.data(), settings.sql().temporaryBytes()),
                                     openSessions,
@@ -247,7 +252,7 @@ public final class NodeRunner implements AutoCloseable {
             admin.mountBalance(() -> loop.query(host, Host::balance));
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
-            metrics.registerSqlMemory(sqlSessions.memory());
+            metrics.registerMemory(memory, sqlSessions.memory());
             metrics.registerSqlStatements(openSessions.statements());
             sagas =
                     register(
@@ -324,7 +329,7 @@ public final class NodeRunner implements AutoCloseable {
     private void openSqlPort() {
         Listener port =
                 Listener.open(
-                        settings.sql().listener(),
+                        settings.sql().listener().within(host.memory()),
                         new PostgresProtocol(sqlSessions),
                         loops,
                         telemetry,

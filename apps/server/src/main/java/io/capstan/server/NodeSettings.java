@@ -28,6 +28,7 @@ import java.util.Optional;
 /// - `dialOverrides`: replaces the dialled address of some peers; tests put proxies there.
 /// - `sagaHosts`: the hosts that the HTTP steps of sagas may call.
 /// - `blockCacheBytes`: the memory for blocks of the store's files, outside the heap.
+/// - `memoryBytes`: the limit of its [io.capstan.core.memory.NodeMemory].
 public record NodeSettings(
         HostOptions host,
         BootstrapSource bootstrapSource,
@@ -42,7 +43,8 @@ public record NodeSettings(
         Optional<String> otlpEndpoint,
         Map<String, String> dialOverrides,
         AllowedHosts sagaHosts,
-        long blockCacheBytes) {
+        long blockCacheBytes,
+        long memoryBytes) {
     public NodeSettings {
         dialOverrides = Map.copyOf(dialOverrides);
     }
@@ -73,7 +75,13 @@ public record NodeSettings(
                 otlpEndpoint,
                 dialOverrides,
                 AllowedHosts.NONE,
-                RocksStore.SMALL_CACHE_BYTES);
+                RocksStore.SMALL_CACHE_BYTES,
+                defaultMemoryBytes());
+    }
+
+    /// Half of the heap, in whole mebibytes. The rest is for caches, messages and garbage.
+    public static long defaultMemoryBytes() {
+        return (Runtime.getRuntime().maxMemory() / 2) >> 20 << 20;
     }
 
     /// The address to dial for a peer that is known by this one.

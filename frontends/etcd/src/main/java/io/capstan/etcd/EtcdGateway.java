@@ -14,6 +14,9 @@ import io.capstan.etcd.message.Status;
 import io.capstan.etcd.message.StatusException;
 import io.capstan.etcd.service.Methods;
 import io.capstan.etcd.service.Pages;
+import io.capstan.etcd.space.Maintenance;
+import io.capstan.etcd.space.Quota;
+import io.capstan.etcd.space.SpaceLimits;
 import io.capstan.etcd.watch.WatchStream;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
@@ -49,22 +52,30 @@ public final class EtcdGateway implements Gateway.OverHttp {
     private final Tokens tokens;
     private final Methods methods;
     private final Pages pages;
+    private final Maintenance maintenance;
     private final Set<Call> lasting = new LinkedHashSet<>();
     private boolean isChecking;
     private int checksWithoutLeader;
 
     public EtcdGateway(GatewayNode node, LongSupplier residentBytes) {
+        this(node, residentBytes, SpaceLimits.NONE);
+    }
+
+    public EtcdGateway(GatewayNode node, LongSupplier residentBytes, SpaceLimits limits) {
         this.node = node;
         keyspace = new Keyspace(node);
         pages = new Pages(keyspace, residentBytes);
         Accounts accounts = Accounts.of(node);
         tokens = new Tokens(node, accounts);
-        methods = new Methods(keyspace, accounts, tokens);
+        Quota quota = new Quota(keyspace, limits);
+        maintenance = new Maintenance(keyspace, limits, quota);
+        methods = new Methods(keyspace, accounts, tokens, quota);
     }
 
     @Override
     public void start() {
         keyspace.start();
+        maintenance.start();
         keyspace.onReplacement(() ->
                 endLasting(
                         _ -> true,

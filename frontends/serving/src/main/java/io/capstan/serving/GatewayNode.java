@@ -1,6 +1,8 @@
 package io.capstan.serving;
 
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.cluster.GatewayKind;
@@ -26,6 +28,11 @@ public interface GatewayNode {
     Cluster cluster(User user);
 
     Users users();
+
+    /// A request opens an account here for whatever it builds or collects that can be large.
+    NodeMemory memory();
+
+    Backpressure backpressure();
 
     /// Counts a finished request in the node's metrics. `operation` must come from a fixed list,
     /// never from a client's text.

@@ -31,8 +31,37 @@ final class GatewaySchema {
                     GatewaySettings.DEFAULT_WRITE_TIMEOUT,
                     "A client of these ports that reads none of its answers, or leaves a large request incomplete, for this long is disconnected.");
 
+    static final Setting<Duration> ETCD_RETENTION =
+            Setting.of(
+                    "etcd.auto_compaction_retention",
+                    RangeType.time(Duration.ZERO, Duration.ofDays(365)),
+                    Duration.ZERO,
+                    "The node compacts etcd's history once it is older than this. With 0, it does not.");
+
+    static final Setting<Long> ETCD_REVISIONS =
+            Setting.of(
+                    "etcd.auto_compaction_revisions",
+                    RangeType.count("revisions", 0, 1_000_000_000),
+                    0L,
+                    "The node compacts etcd's history before the last so many revisions. With 0, it does not.");
+
+    static final Setting<Long> ETCD_QUOTA =
+            Setting.of(
+                    "etcd.quota",
+                    RangeType.size(0, 1L << 44),
+                    0L,
+                    "A write that would make etcd's history larger raises the alarm NOSPACE. With 0, there is no quota.");
+
     static final List<Setting<?>> ALL =
-            List.of(DYNAMODB, CQL, ETCD, MAX_CONNECTIONS, WRITE_TIMEOUT);
+            List.of(
+                    DYNAMODB,
+                    CQL,
+                    ETCD,
+                    MAX_CONNECTIONS,
+                    WRITE_TIMEOUT,
+                    ETCD_RETENTION,
+                    ETCD_REVISIONS,
+                    ETCD_QUOTA);
 
     private GatewaySchema() {}
 

@@ -2,6 +2,7 @@ package io.capstan.server.config;
 
 import io.capstan.core.locality.Locality;
 import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.etcd.space.SpaceLimits;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
 import io.capstan.saga.http.AllowedHosts;
@@ -64,7 +65,8 @@ public final class NodeSettingsFactory {
                 given.find(TelemetrySchema.OTLP_ENDPOINT),
                 via,
                 given.find(NodeSchema.SAGA_HOSTS).orElse(AllowedHosts.NONE),
-                given.of(HostSchema.BLOCK_CACHE));
+                given.of(HostSchema.BLOCK_CACHE),
+                given.of(SqlSchema.MEMORY_BUDGET));
     }
 
     /// The OTLP address that receives the node's log lines, if any.
@@ -101,7 +103,11 @@ public final class NodeSettingsFactory {
                 false,
                 EndpointType.host(given.of(NodeSchema.ADVERTISE)),
                 number(given, GatewaySchema.MAX_CONNECTIONS),
-                given.of(GatewaySchema.WRITE_TIMEOUT));
+                given.of(GatewaySchema.WRITE_TIMEOUT),
+                new SpaceLimits(
+                        given.of(GatewaySchema.ETCD_RETENTION),
+                        given.of(GatewaySchema.ETCD_REVISIONS),
+                        given.of(GatewaySchema.ETCD_QUOTA)));
     }
 
     private static InetSocketAddress resolveListenAddress(

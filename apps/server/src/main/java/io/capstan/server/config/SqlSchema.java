@@ -1,12 +1,13 @@
 package io.capstan.server.config;
 
+import io.capstan.server.NodeSettings;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.postgres.PostgresSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Settings of the SQL port.
+/// Settings of the SQL port, and the memory budget of which it has a part.
 final class SqlSchema {
     static final Setting<String> LISTEN =
             Setting.of(
@@ -55,6 +56,20 @@ final class SqlSchema {
                             _ -> Optional.of(PostgresSettings.defaultMemoryBytes())),
                     "What all SQL sessions on this node may hold together. Beyond it, a statement fails with SQLSTATE 53200.");
 
+    static final Setting<Long> MEMORY_BUDGET =
+            Setting.of(
+                    "memory_budget",
+                    "",
+                    RangeType.size(1L << 20, 1L << 40),
+                    new DefaultValue.Derived<>(
+                            "half of the heap, or sql.memory if that is more",
+                            given ->
+                                    Optional.of(
+                                            Math.max(
+                                                    NodeSettings.defaultMemoryBytes(),
+                                                    given.of(MEMORY)))),
+                    "What SQL sessions, gateways, sagas and applied entries may hold together. Beyond it, large requests are refused.");
+
     static final Setting<Long> TEMPORARY_FILES =
             Setting.of(
                     "sql.temporary_files",
@@ -77,7 +92,8 @@ final class SqlSchema {
                     WRITE_TIMEOUT,
                     MEMORY,
                     TEMPORARY_FILES,
-                    MAX_SNAPSHOT_AGE);
+                    MAX_SNAPSHOT_AGE,
+                    MEMORY_BUDGET);
 
     private SqlSchema() {}
 

@@ -1,5 +1,6 @@
 package io.capstan.server.gateway;
 
+import io.capstan.etcd.space.SpaceLimits;
 import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.serving.cluster.GatewayKind;
@@ -18,7 +19,8 @@ public record GatewaySettings(
         boolean areDefaultAddresses,
         String advertisedHost,
         int maxConnections,
-        Duration writeTimeout) {
+        Duration writeTimeout,
+        SpaceLimits etcd) {
 
     public static final Duration DEFAULT_WRITE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -31,7 +33,8 @@ public record GatewaySettings(
                 true,
                 "127.0.0.1",
                 PostgresSettings.defaultMaxConnections(),
-                DEFAULT_WRITE_TIMEOUT);
+                DEFAULT_WRITE_TIMEOUT,
+                SpaceLimits.NONE);
     }
 
     /// Gateways leave the listener's pool unused.

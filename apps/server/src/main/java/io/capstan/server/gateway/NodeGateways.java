@@ -67,7 +67,12 @@ public final class NodeGateways implements AutoCloseable {
                             new GatewayPort(
                                     kind, loop, security, settings.writeTimeout(), shared::refusal);
                     Listener listener =
-                            Listener.open(settings.listener(at), port, loops, telemetry, security);
+                            Listener.open(
+                                    settings.listener(at).within(host.memory()),
+                                    port,
+                                    loops,
+                                    telemetry,
+                                    security);
                     ports.put(kind, port);
                     listeners.put(kind, listener);
                     telemetry
@@ -112,7 +117,7 @@ public final class NodeGateways implements AutoCloseable {
                 switch (kind) {
                     case DYNAMODB -> new DynamoGateway(node);
                     case CQL -> new CqlGateway(node);
-                    case ETCD -> new EtcdGateway(node, ResidentMemory::bytes);
+                    case ETCD -> new EtcdGateway(node, ResidentMemory::bytes, settings.etcd());
                 });
     }
 

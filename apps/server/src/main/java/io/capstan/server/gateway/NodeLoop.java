@@ -1,6 +1,7 @@
 package io.capstan.server.gateway;
 
 import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.serving.cluster.NodeBusy;
 import io.netty.channel.EventLoop;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
     private void run(Runnable task) {
         try {
             if (!isClosed) task.run();
-        } catch (RuntimeException | StackOverflowError defect) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
             reportDefect(defect);
         }
     }
@@ -76,8 +77,7 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
         try {
             workers.execute(() -> execute(outcome(work, then, failed)));
         } catch (RejectedExecutionException _) {
-            execute(() ->
-                    failed.accept(new RejectedExecutionException("the node is busy; retry later")));
+            execute(() -> failed.accept(new NodeBusy()));
         }
     }
 
@@ -88,6 +88,8 @@ final class NodeLoop implements GatewayLoop, AutoCloseable {
             return () -> then.accept(result);
         } catch (RuntimeException failure) {
             return () -> failed.accept(failure);
+        } catch (StackOverflowError | OutOfMemoryError defect) {
+            return () -> failed.accept(new IllegalStateException(defect));
         }
     }
 

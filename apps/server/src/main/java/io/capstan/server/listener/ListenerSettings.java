@@ -1,5 +1,6 @@
 package io.capstan.server.listener;
 
+import io.capstan.core.memory.NodeMemory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -15,4 +16,20 @@ public record ListenerSettings(
         boolean isDefaultAddress,
         int maxSessions,
         int maxThreads,
-        Duration writeTimeout) {}
+        Duration writeTimeout,
+        NodeMemory memory) {
+    public ListenerSettings(
+            InetSocketAddress listen,
+            boolean isDefaultAddress,
+            int maxSessions,
+            int maxThreads,
+            Duration writeTimeout) {
+        this(listen, isDefaultAddress, maxSessions, maxThreads, writeTimeout, NodeMemory.UNLIMITED);
+    }
+
+    /// Large requests and waiting answers count in this budget.
+    public ListenerSettings within(NodeMemory budget) {
+        return new ListenerSettings(
+                listen, isDefaultAddress, maxSessions, maxThreads, writeTimeout, budget);
+    }
+}

@@ -1,5 +1,6 @@
 package io.capstan.server.listener;
 
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeSecurity;
@@ -80,8 +81,22 @@ public final class OpenConnections {
         return timer;
     }
 
-    Semaphore creditBytes() {
-        return creditBytes;
+    NodeMemory memory() {
+        return settings.memory();
+    }
+
+    /// A port has a limit of its own, since clients that have not logged in can hold credit.
+    boolean tryTakeCredit(int bytes) {
+        if (bytes == 0) return true;
+        if (!creditBytes.tryAcquire(bytes)) return false;
+        if (memory().tryTake(bytes) || memory().tryTakeFromReserve(bytes, 0)) return true;
+        creditBytes.release(bytes);
+        return false;
+    }
+
+    void releaseCredit(int bytes) {
+        creditBytes.release(bytes);
+        memory().add(-bytes);
     }
 
     /// Starts to serve a new connection, on the loop.

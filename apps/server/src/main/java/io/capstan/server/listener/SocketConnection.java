@@ -2,6 +2,7 @@ package io.capstan.server.listener;
 
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeTls;
@@ -45,11 +46,12 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     // Only for the loop:
     private boolean batches;
-    private int outputCredit;
+    private final MemoryAccount outputCredit;
 
     SocketConnection(SocketChannel channel, OpenConnections shared) {
         this.channel = channel;
         this.shared = shared;
+        outputCredit = shared.memory().openAccount();
         peer = channel.remoteAddress();
         handler = new SocketChannelHandler(channel, this, shared);
         driver = new SessionDriver(channel.eventLoop(), this);
@@ -103,22 +105,20 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     private boolean chargeOutput(int bytes) {
         long queued = handler.output().queuedBytes();
-        int missing = (int) (queued + bytes - FREE_OUTPUT_BYTES - outputCredit);
+        long missing = queued + bytes - FREE_OUTPUT_BYTES - outputCredit.heldBytes();
         if (missing <= 0) return true;
         if (!channel.isActive()) return false;
-        if (queued > MAX_OUTPUT_BYTES || !shared.creditBytes().tryAcquire(missing)) {
+        if (queued > MAX_OUTPUT_BYTES || !outputCredit.tryTake(missing)) {
             refuse(RefusalReason.DEAF, "too many answers wait for the client");
             return false;
         }
-        outputCredit += missing;
         return true;
     }
 
     void outputLeft() {
-        if (outputCredit == 0) return;
-        int needed = (int) Math.max(0, handler.output().queuedBytes() - FREE_OUTPUT_BYTES);
-        shared.creditBytes().release(outputCredit - needed);
-        outputCredit = needed;
+        long needed = Math.max(0, handler.output().queuedBytes() - FREE_OUTPUT_BYTES);
+        if (needed < outputCredit.heldBytes())
+            outputCredit.release(outputCredit.heldBytes() - needed);
     }
 
     /// On a secure node, starts TLS if the client's first bytes do, and offers these protocols.
@@ -149,7 +149,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     @Override
     public boolean reserve(int bytes) {
-        if (!driver.isRunning() || !shared.creditBytes().tryAcquire(bytes)) return false;
+        if (!driver.isRunning() || !shared.tryTakeCredit(bytes)) return false;
         reservedBytes.addAndGet(bytes);
         return true;
     }
@@ -158,7 +158,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     public void release(int bytes) {
         // An answer that comes after the session has ended finds its credit returned.
         int held = reservedBytes.getAndUpdate(before -> Math.max(0, before - bytes));
-        shared.creditBytes().release(Math.min(held, bytes));
+        shared.releaseCredit(Math.min(held, bytes));
     }
 
     @Override

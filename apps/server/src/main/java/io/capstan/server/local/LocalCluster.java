@@ -190,7 +190,8 @@ public final class LocalCluster implements AutoCloseable {
                         Optional.empty(),
                         Map.of(),
                         plan.sagaHosts(),
-                        RocksStore.SMALL_CACHE_BYTES),
+                        RocksStore.SMALL_CACHE_BYTES,
+                        NodeSettings.defaultMemoryBytes()),
                 transport,
                 false,
                 certificates);

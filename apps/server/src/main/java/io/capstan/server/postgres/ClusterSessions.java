@@ -4,6 +4,7 @@ import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.Protocols;
 import io.capstan.server.listener.SessionSocket;
@@ -12,7 +13,7 @@ import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
-import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
 import io.capstan.sqlstore.ClusterStore;
@@ -36,7 +37,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private static final ThreadLocal<SessionSocket> THREAD_SOCKET =
             ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
 
-    private final NodeMemory memory;
+    private final SqlMemory memory;
     private final Engine engine;
     private final LocalNode node;
     private final Optional<NodeSecurity> security;
@@ -51,15 +52,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             LocalNode node,
             Optional<NodeSecurity> security,
             PostgresSettings limits,
+            NodeMemory nodeMemory,
             TemporaryFiles files,
             NodeSessions local,
             PeerSessions peers) {
         this.local = local;
         this.peers = peers;
         memory =
-                new NodeMemory(
-                        limits.memoryBytes(),
-                        new AtomicLong()::addAndGet,
+                new SqlMemory(
+                        nodeMemory.part(limits.memoryBytes(), new AtomicLong()::addAndGet),
                         Optional.of(files).filter(_ -> limits.temporaryBytes() > 0));
         engine = new Engine(new SystemEnvironment(memory));
         this.node = node;
@@ -129,7 +130,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     }
 
     public NodeMemory memory() {
-        return memory;
+        return memory.budget();
     }
 
     @Override

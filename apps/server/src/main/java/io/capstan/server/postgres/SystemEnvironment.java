@@ -1,6 +1,6 @@
 package io.capstan.server.postgres;
 
-import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.Environment;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -9,14 +9,14 @@ import java.time.temporal.ChronoUnit;
 /// The machine's clock and unpredictable random numbers, for SQL functions.
 final class SystemEnvironment implements Environment {
     private final SecureRandom random = new SecureRandom();
-    private final NodeMemory memory;
+    private final SqlMemory memory;
 
-    SystemEnvironment(NodeMemory memory) {
+    SystemEnvironment(SqlMemory memory) {
         this.memory = memory;
     }
 
     @Override
-    public NodeMemory memory() {
+    public SqlMemory memory() {
         return memory;
     }
 

@@ -177,6 +177,16 @@ enum Metric {
             "capstan.sql.memory.limit",
             "capstan_sql_memory_limit_bytes",
             "the setting sql.memory; near it, large statements fail with 53200"),
+    MEMORY_BUDGET_USED(
+            Kind.GAUGE,
+            "capstan.memory.budget.used",
+            "capstan_sql_memory_limit_bytes",
+            "what SQL, gateways, sagas and applied entries hold of the heap"),
+    MEMORY_BUDGET_LIMIT(
+            Kind.GAUGE,
+            "capstan.memory.budget.limit",
+            "capstan_sql_memory_limit_bytes",
+            "the setting memory_budget; near it, large requests are refused"),
     SQL_THREADS(
             Kind.GAUGE,
             "capstan.sql.threads.busy",

@@ -1,6 +1,7 @@
 package io.capstan.server.telemetry;
 
 import io.capstan.core.id.ShardId;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.node.host.HostMetrics;
@@ -9,7 +10,6 @@ import io.capstan.node.replica.MemoryUsage;
 import io.capstan.saga.engine.SagaCounts;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.serving.node.GatewayHost;
-import io.capstan.sql.memory.NodeMemory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -266,13 +266,18 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    public void registerSqlMemory(NodeMemory memory) {
-        Gauge.builder(Metric.SQL_MEMORY.key(), memory, NodeMemory::usedBytes)
-                .description(Metric.SQL_MEMORY.doc())
+    public void registerMemory(NodeMemory node, NodeMemory sql) {
+        registerMemory(node, Metric.MEMORY_BUDGET_USED, Metric.MEMORY_BUDGET_LIMIT);
+        registerMemory(sql, Metric.SQL_MEMORY, Metric.SQL_MEMORY_LIMIT);
+    }
+
+    private void registerMemory(NodeMemory memory, Metric used, Metric limit) {
+        Gauge.builder(used.key(), memory, NodeMemory::usedBytes)
+                .description(used.doc())
                 .baseUnit("bytes")
                 .register(registry);
-        Gauge.builder(Metric.SQL_MEMORY_LIMIT.key(), memory, NodeMemory::limitBytes)
-                .description(Metric.SQL_MEMORY_LIMIT.doc())
+        Gauge.builder(limit.key(), memory, NodeMemory::limitBytes)
+                .description(limit.doc())
                 .baseUnit("bytes")
                 .register(registry);
     }

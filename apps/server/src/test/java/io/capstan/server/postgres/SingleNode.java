@@ -55,7 +55,8 @@ final class SingleNode implements AutoCloseable {
                                 Optional.empty(),
                                 Map.of(),
                                 AllowedHosts.NONE,
-                                RocksStore.SMALL_CACHE_BYTES),
+                                RocksStore.SMALL_CACHE_BYTES,
+                                NodeSettings.defaultMemoryBytes()),
                         transport);
     }
 

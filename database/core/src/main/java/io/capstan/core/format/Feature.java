@@ -134,7 +134,9 @@ public enum Feature {
     SAVED_SETTINGS(14),
     /// The rows to which a CRDT moves the ids of its updates. An older node could not decode its
     /// state.
-    UPDATE_ARCHIVES(14);
+    UPDATE_ARCHIVES(14),
+    /// The steps of etcd's and DynamoDB's programs that end by what they have examined.
+    BOUNDED_STEPS(14);
 
     private final int since;
 

@@ -7,7 +7,7 @@ import io.capstan.core.Internal;
 ///
 /// The budget of commands decides their outcome, so a change of it needs a cluster version.
 @Internal
-public record ProgramBudget(long steps, long bytes, boolean mayWrite) {
+public record ProgramBudget(long steps, long bytes, boolean mayWrite, WorkLimits limits) {
     public static final ProgramBudget COMMAND = new ProgramBudget(1 << 18, 64 << 20, true);
 
     /// For a query on the event loop. One that needs more starts again on a reader thread.
@@ -17,4 +17,8 @@ public record ProgramBudget(long steps, long bytes, boolean mayWrite) {
 
     /// A longer output would not fit into a frame. The run then ends without effect.
     public static final int MAX_OUTPUT_BYTES = 4 << 20;
+
+    public ProgramBudget(long steps, long bytes, boolean mayWrite) {
+        this(steps, bytes, mayWrite, WorkLimits.FULL);
+    }
 }

@@ -32,6 +32,9 @@ public final class ProgramRows {
         }
     }
 
+    /// What a step costs in [ProgramRun#costBytes], besides its key and value.
+    private static final int STEP_BYTES = 64;
+
     private final RowSource source;
     private final KeyRange keys;
     private final HybridTime time;
@@ -81,6 +84,27 @@ public final class ProgramRows {
     /// Pays for work that touches no row.
     public void spend(long moreSteps) {
         spend(moreSteps, 0);
+    }
+
+    /// The size of one step of long work; see [WorkLimits#scaled(int)].
+    public int scaled(int full) {
+        return budget.limits().scaled(full);
+    }
+
+    /// Whether the run has used so many steps or bytes, both [#scaled]. Long work asks after each
+    /// row that it has examined, and then stores its position.
+    public boolean hasUsed(int fullSteps, int fullBytes) {
+        return steps >= scaled(fullSteps) || bytes >= scaled(fullBytes);
+    }
+
+    /// Ends the run now if an output of at least so many bytes would end it later.
+    public void requireOutputFits(long outputBytes) {
+        if (outputBytes > ProgramBudget.MAX_OUTPUT_BYTES)
+            throw fail(true, "its output has at least " + outputBytes + " bytes");
+    }
+
+    long costBytes() {
+        return bytes + steps * STEP_BYTES;
     }
 
     public Optional<Row> get(Bytes key) {
@@ -190,7 +214,7 @@ public final class ProgramRows {
     }
 
     private Stop fail(boolean isOverBudget, String reason) {
-        if (failure == null) failure = new ProgramRun.Failed(isOverBudget, reason);
+        if (failure == null) failure = new ProgramRun.Failed(isOverBudget, reason, costBytes());
         return new Stop();
     }
 

@@ -13,10 +13,13 @@ import java.util.List;
 /// How one run of a program has ended.
 @Internal
 public sealed interface ProgramRun {
-    /// `writes` has one entry for each changed key, in their order.
-    record Returned(Bytes output, List<Mutation> writes) implements ProgramRun {}
+    /// What the run has read, written and returned. A turn ends by it.
+    long costBytes();
 
-    record Failed(boolean isOverBudget, String reason) implements ProgramRun {
+    /// `writes` has one entry for each changed key, in their order.
+    record Returned(Bytes output, List<Mutation> writes, long costBytes) implements ProgramRun {}
+
+    record Failed(boolean isOverBudget, String reason, long costBytes) implements ProgramRun {
         public Outcome.Refused refusal(int kind) {
             return new Outcome.Refused(
                     isOverBudget ? ErrorCode.TOO_MANY_PARTS : ErrorCode.MALFORMED,
@@ -45,14 +48,18 @@ public sealed interface ProgramRun {
             Bytes output = program.run(arguments, rows);
             own =
                     output.length() <= ProgramBudget.MAX_OUTPUT_BYTES
-                            ? new Returned(output, rows.writes())
-                            : new Failed(true, "its output has " + output.length() + " bytes");
+                            ? new Returned(
+                                    output, rows.writes(), rows.costBytes() + output.length())
+                            : new Failed(
+                                    true,
+                                    "its output has " + output.length() + " bytes",
+                                    rows.costBytes());
         } catch (RuntimeException e) {
-            own = new Failed(false, "it threw " + e);
+            own = new Failed(false, "it threw " + e, rows.costBytes());
         } catch (StackOverflowError e) {
             // The room on the stack differs between replicas, so another may have succeeded.
             Invariant.check(!budget.mayWrite(), "the stack overflowed in a shard program");
-            own = new Failed(false, "it threw " + e);
+            own = new Failed(false, "it threw " + e, rows.costBytes());
         }
         return rows.end(own);
     }

@@ -44,7 +44,7 @@ public final class RangePrograms {
     }
 
     private record Step(int maxRows, boolean deletes) implements ShardProgram {
-        private static final long MAX_BYTES = 32 << 20;
+        private static final int MAX_BYTES = 32 << 20;
 
         @Override
         public Bytes run(Bytes arguments, ProgramRows rows) {
@@ -56,8 +56,8 @@ public final class RangePrograms {
 
                         @Override
                         public boolean test(Row row) {
-                            if (count == maxRows
-                                    || bytes >= (deletes ? MAX_BYTES / 2 : MAX_BYTES)) {
+                            if (count == rows.scaled(maxRows)
+                                    || bytes >= rows.scaled(deletes ? MAX_BYTES / 2 : MAX_BYTES)) {
                                 next = row.key();
                                 return false;
                             }

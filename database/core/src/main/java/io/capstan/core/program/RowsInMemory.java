@@ -62,7 +62,13 @@ public final class RowsInMemory implements RowSource {
 
     private ProgramRun.Returned run(ProgramCall call, ProgramBudget budget) {
         ShardProgram program = programs.find(call.kind()).orElseThrow();
-        return switch (ProgramRun.of(program, call.arguments(), this, call.keys(), time, budget)) {
+        return switch (ProgramRun.of(
+                program,
+                call.arguments(),
+                this,
+                call.keys(),
+                time,
+                programs.limits().scaled(budget))) {
             case ProgramRun.Returned returned -> returned;
             case ProgramRun.Failed failed ->
                     throw new IllegalStateException(failed.refusal(call.kind()).message());

@@ -15,21 +15,31 @@ import java.util.TreeMap;
 @Internal
 public final class ShardPrograms {
     public static final ShardPrograms BUILT_IN =
-            new ShardPrograms(new TreeMap<>())
+            new ShardPrograms(new TreeMap<>(), WorkLimits.FULL)
                     .with(RangePrograms.DELETE, RangePrograms.DELETION)
                     .with(RangePrograms.COUNT, RangePrograms.COUNTING);
 
     private final SortedMap<Integer, ShardProgram> byKind;
+    private final WorkLimits limits;
 
-    private ShardPrograms(SortedMap<Integer, ShardProgram> byKind) {
+    private ShardPrograms(SortedMap<Integer, ShardProgram> byKind, WorkLimits limits) {
         this.byKind = byKind;
+        this.limits = limits;
+    }
+
+    public ShardPrograms limitedTo(WorkLimits other) {
+        return new ShardPrograms(byKind, other);
+    }
+
+    public WorkLimits limits() {
+        return limits;
     }
 
     public ShardPrograms with(int kind, ShardProgram program) {
         Invariant.check(find(kind).isEmpty(), "two programs have the kind %s", kind);
         SortedMap<Integer, ShardProgram> all = new TreeMap<>(byKind);
         all.put(kind, program);
-        return new ShardPrograms(all);
+        return new ShardPrograms(all, limits);
     }
 
     public Optional<ShardProgram> find(int kind) {

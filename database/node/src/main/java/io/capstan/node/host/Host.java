@@ -6,6 +6,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
@@ -24,6 +25,7 @@ import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.overload.OverloadProtection;
+import io.capstan.node.replica.AppliedBytes;
 import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.version.ProgramVersions;
 import java.util.Collection;
@@ -63,6 +65,8 @@ public final class Host {
     private final StatusBuilder status;
     private final MetricsBuilder metrics;
     private final LocalStatistics statistics;
+    private final NodeMemory memory;
+    private final AppliedBytes applied;
     private final Catalog catalog;
     private final ClusterKnowledge knowledge;
     private final Supplier<Optional<BalanceReport>> balance;
@@ -122,6 +126,8 @@ public final class Host {
                         requests.router()::leader,
                         status::term);
         balance = wiring.balance();
+        memory = ports.memory();
+        applied = wiring.storage.applied;
         wiring.recover();
     }
 
@@ -269,6 +275,20 @@ public final class Host {
     /// How often the node has gone through all shards of the cluster.
     public long catalogScans() {
         return catalog.scans();
+    }
+
+    public NodeMemory memory() {
+        return memory;
+    }
+
+    public AppliedBytes.Peaks appliedPeaks() {
+        return applied.peaks();
+    }
+
+    /// Whether clients' requests queue up for admission, so that more of them would soon be
+    /// refused.
+    public boolean isBacklogged() {
+        return overload.isBacklogged();
     }
 
     public ClusterKnowledge knowledge() {

@@ -1,5 +1,6 @@
 package io.capstan.node.host;
 
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.port.Clock;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.Entropy;
@@ -16,7 +17,30 @@ public record Ports(
         Readers readers,
         Clock clock,
         Entropy entropy,
-        ShardPrograms programs) {
+        ShardPrograms programs,
+        NodeMemory memory) {
+    private static final long SIMULATED_MEMORY_BYTES = 1L << 30;
+
+    /// For a node that runs on one thread.
+    public Ports(
+            Network network,
+            Disk disk,
+            KvStore store,
+            Readers readers,
+            Clock clock,
+            Entropy entropy,
+            ShardPrograms programs) {
+        this(
+                network,
+                disk,
+                store,
+                readers,
+                clock,
+                entropy,
+                programs,
+                NodeMemory.ofOneThread(SIMULATED_MEMORY_BYTES));
+    }
+
     /// For a node without gateways.
     public Ports(
             Network network,

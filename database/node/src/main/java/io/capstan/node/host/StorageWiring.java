@@ -6,6 +6,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.keys.NodeKeys;
+import io.capstan.node.replica.AppliedBytes;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.MemoryTables;
 import io.capstan.node.replica.ReplicaFactory;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
 final class StorageWiring {
     final LogWriter log;
     final MemoryTables memory;
+    final AppliedBytes applied;
     final StoreWriter store;
     final RowCache rows;
     final SnapshotTransfers snapshots;
@@ -46,13 +48,15 @@ final class StorageWiring {
                         options.memoryTableBytes(),
                         options.replication().snapshotChunkBytes(),
                         this::activeVersion);
+        applied = new AppliedBytes(ports.programs().limits().turnBytes(), ports.memory());
         store =
                 new StoreWriter(
                         ports.store(),
                         nodeLog,
                         this::activeVersion,
                         options.flushAfterBytes(),
-                        memory);
+                        memory,
+                        applied);
         rows = new RowCache(options.rowCacheBytes());
         snapshots =
                 new SnapshotTransfers(

@@ -128,6 +128,10 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
         signs.turnTook(nanos);
     }
 
+    public boolean isBacklogged() {
+        return admission.isBacklogged();
+    }
+
     public boolean hasWaitingRequests() {
         return admission.waiting() > 0;
     }

@@ -254,14 +254,15 @@ public final class ReplicaSlot<M extends Message> {
         return failure;
     }
 
-    /// Applies at most `limit` entries and returns their number; stops at one that breaks the
-    /// state.
-    int applySteps(int limit, OutcomeReceiver outcomes, ApplyListener listener) {
+    /// Applies at most `limit` entries and returns their number; stops at one that breaks the state
+    /// or fills the turn.
+    int applySteps(int limit, AppliedBytes turn, OutcomeReceiver outcomes, ApplyListener listener) {
         int done = 0;
         List<CommandResult> results = new ArrayList<>();
         for (Step step = nextStep(); step != null; step = nextStep()) {
             // The answers of replicas that may lie are compared, so they must come from one state.
             if (!queries.isEmpty() && policy.has(Trait.BYZANTINE)) answerDueQueries(outcomes);
+            long bytesBefore = store.pendingBytes();
             Outcome outcome;
             try {
                 outcome = apply(step, listener);
@@ -269,13 +270,14 @@ public final class ReplicaSlot<M extends Message> {
                 failure = e;
                 return done;
             }
+            turn.addEntry(Math.max(0, store.pendingBytes() - bytesBefore));
             listener.stepApplied(this, step, outcome);
             if (outcome != null && step instanceof Step.Apply apply) {
                 results.add(new CommandResult(apply.command(), outcome));
                 commandApplied(apply, outcome, outcomes);
             }
             changed = true;
-            if (++done >= limit) break;
+            if (++done >= limit || turn.isTurnFull()) break;
         }
         if (done > 0)
             actor.offer(

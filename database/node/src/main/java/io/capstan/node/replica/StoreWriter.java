@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// If the store is busy or full, its batch waits and is retried after a pause. Meanwhile nothing is
 /// applied, so the order is kept.
 public final class StoreWriter {
-    /// The most entries applied in one turn; the rest waits for the next one.
+    /// The most entries applied in one turn; the rest waits for the next one. [AppliedBytes] limits
+    /// their bytes.
     static final int MAX_APPLIED_PER_TURN = 8_192;
 
     private static final long RETRY_NANOS = 10_000_000L;
@@ -36,6 +37,7 @@ public final class StoreWriter {
     private final NodeLog log;
     private final ClusterVersion version;
     private final long flushAfterBytes;
+    private final AppliedBytes applied;
     final MemoryTables memory;
     private final Set<ReplicaSlot<?>> backlog = new LinkedHashSet<>();
     private final List<ShardStore> writing = new ArrayList<>();
@@ -56,7 +58,9 @@ public final class StoreWriter {
             NodeLog log,
             ClusterVersion version,
             long flushAfterBytes,
-            MemoryTables memory) {
+            MemoryTables memory,
+            AppliedBytes applied) {
+        this.applied = applied;
         this.memory = memory;
         this.store = store;
         this.log = log;
@@ -143,6 +147,7 @@ public final class StoreWriter {
         if (pendingBatch != null && !retry(nowNanos)) return;
         if (!backlog.isEmpty() && !postponed) applyBacklog(outcomes, listener, touched);
         drain(nowNanos);
+        if (pendingBatch == null) applied.written();
         if (pendingBatch != null || emptied.isEmpty()) return;
         for (KeyRange range : emptied) store.compact(range.from(), range.until());
         emptied.clear();
@@ -153,9 +158,10 @@ public final class StoreWriter {
             ReplicaSlot.ApplyListener listener,
             TouchedReplicas touched) {
         int room = MAX_APPLIED_PER_TURN;
+        applied.beginTurn();
         for (ReplicaSlot<?> slot : backlog.toArray(ReplicaSlot<?>[]::new)) {
-            if (room <= 0) break;
-            room -= slot.applySteps(room, outcomes, listener);
+            if (room <= 0 || applied.isTurnFull()) break;
+            room -= slot.applySteps(room, applied, outcomes, listener);
             if (slot.failure() != null) {
                 backlog.remove(slot);
                 touched.add(slot);
@@ -166,7 +172,9 @@ public final class StoreWriter {
                 else memory.write(slot.memory);
             }
             touched.add(slot);
-            if (!slot.hasSteps()) backlog.remove(slot);
+            // A replica that catches up goes to the end, so that it does not take every turn.
+            backlog.remove(slot);
+            enqueue(slot);
         }
     }
 
@@ -192,6 +200,7 @@ public final class StoreWriter {
                 pendingBatch = null;
                 writing.forEach(ShardStore::written);
                 writing.clear();
+                applied.written();
                 return true;
             }
             case STALLED -> level = Level.STALLED;

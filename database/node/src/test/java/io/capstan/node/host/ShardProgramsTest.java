@@ -243,4 +243,17 @@ final class ShardProgramsTest {
         world.run(Duration.ofSeconds(10));
         assertThat(value(KEY)).isEqualTo("+");
     }
+
+    @Test
+    void aReplicaCatchesUpOnShortEntriesThatWriteMuchInSeveralTurns() {
+        client.put(cluster.node(), table, KEY, "x".repeat(500_000));
+        TestNode late = world.node("n3");
+        world.kill("n3");
+        world.run(Duration.ofSeconds(5));
+        for (int entry = 0; entry < 20; entry++) output(ask(command(call(APPEND, KEY))));
+        world.start("n3");
+        world.run(Duration.ofSeconds(5));
+        assertThat(late.host().appliedPeaks().turnBytes()).isBetween(8L << 20, 10L << 20);
+        assertThat(late.host().memory().usedBytes()).isZero();
+    }
 }

@@ -226,6 +226,11 @@ public final class Admission<T> {
         return isOn && pace.isBusy(now);
     }
 
+    /// Whether clients should send less now.
+    public boolean isBacklogged() {
+        return queues.isBacklogged();
+    }
+
     public int waiting() {
         return memory.requests();
     }

@@ -62,9 +62,15 @@ final class Queues<T> {
             blocked = next == null ? blocked + 1 : 0;
             if (next != null && serve(next, now)) places--;
         }
+        if (isBacklogged()) pace.markBusy(now);
+    }
+
+    /// Whether a request that somebody waits for had queued for more than a tick at the last run.
+    boolean isBacklogged() {
         for (Lane<T> lane : backlogged)
-            if (lane.kind != LaneKind.BACKGROUND && lane.longestWaitNanos(now) > TICK_NANOS)
-                pace.markBusy(now);
+            if (lane.kind != LaneKind.BACKGROUND
+                    && lane.longestWaitNanos(lastRunNanos) > TICK_NANOS) return true;
+        return false;
     }
 
     boolean hasWork() {

@@ -16,6 +16,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.ConfigurationBody;
 import io.capstan.core.wire.WireReader;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// Submits committed entries to the state machine, in order, once each, and only when they are
 /// durable here. Applied entries may be compacted.
 ///
-/// At most [#MAX_AHEAD] entries are submitted and not yet applied; the others wait for the state
-/// machine.
+/// At most [#MAX_AHEAD] entries, and about [#MAX_AHEAD_BYTES], are submitted and not yet applied;
+/// the others wait for the state machine.
 ///
 /// Raft thesis 3.5 (commitIndex, lastApplied), 5.1 (compaction).
 public final class Applier {
     public static final int MAX_AHEAD = 4096;
+    private static final long MAX_AHEAD_BYTES = 8 << 20;
+
+    private record Submitted(long index, int bytes) {}
 
     /// How many applied entries a follower retains while its disk is full.
     private static final int RETAINED_WHEN_FULL = 128;
@@ -40,6 +44,8 @@ public final class Applier {
     private final ReadEvidence readEvidence;
     private final LongSupplier retainAfter;
     private final RetainedBytes retainedBytes = new RetainedBytes();
+    private final ArrayDeque<Submitted> ahead = new ArrayDeque<>(0);
+    private long aheadBytes;
     private long fetching;
     private HybridTime submittedStamp = HybridTime.ZERO;
 
@@ -69,7 +75,14 @@ public final class Applier {
         if (fetching != 0) return;
         long until = Math.min(state.commit, state.log.durable());
         until = Math.min(until, state.applied + MAX_AHEAD);
+        while (!ahead.isEmpty() && ahead.element().index <= state.applied)
+            aheadBytes -= ahead.remove().bytes;
         while (state.submitted < until) {
+            if (aheadBytes >= MAX_AHEAD_BYTES) {
+                // The entries that wait can be read back, so they need not fill the heap meanwhile.
+                state.log.evict(state.commit);
+                return;
+            }
             Entry entry = state.log.entry(state.submitted + 1);
             if (entry == null) {
                 fetch(until);
@@ -92,6 +105,8 @@ public final class Applier {
             case CONFIGURATION -> submitConfiguration(at, entry);
         }
         retainedBytes.add(entry);
+        ahead.add(new Submitted(entry.index(), entry.body().length()));
+        aheadBytes += entry.body().length();
         state.submitted = entry.index();
         submittedStamp = entry.stamp();
     }
@@ -153,6 +168,8 @@ public final class Applier {
 
     /// A snapshot has replaced the state: entries that are being read are no longer needed.
     public void reset() {
+        ahead.clear();
+        aheadBytes = 0;
         fetching = 0;
     }
 

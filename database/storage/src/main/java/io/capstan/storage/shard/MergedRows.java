@@ -71,6 +71,7 @@ final class MergedRows {
     private final DotSet held;
     private final MergedHistory history;
     private boolean heldChanged;
+    private long changedBytes;
     private ConflictRule conflictRule = ConflictRule.LWW;
 
     /// `section`, `mutations`, `heldKey`: the keys of these three in the store; `cache`: the cache
@@ -139,8 +140,14 @@ final class MergedRows {
         VersionedRow next = known.map(ours -> CellRows.merge(conflictRule, ours, row)).orElse(row);
         if (!repairs && known.isPresent() && known.get().equals(next)) return;
         changed.put(routingKey, next);
+        changedBytes += next.weight();
         if (LiveRowScan.isLive(next, HybridTime.ZERO)) deletedRanges.rowWritten(routingKey);
         else deleted.put(routingKey, next);
+    }
+
+    /// The size of the rows that merges have built since the last batch.
+    long changedBytes() {
+        return changedBytes;
     }
 
     /// Reports deletions once their mutations are held: only those belong to a range.
@@ -369,6 +376,7 @@ final class MergedRows {
         permanent.forEach(cache::update);
         permanent.clear();
         changed.clear();
+        changedBytes = 0;
         purgesWritten();
         writtenKeys.clear();
         heldChanged = false;

@@ -56,6 +56,9 @@ public final class ProgramStateMachine {
     private final DedupRecords dedup;
     private final RecentOutputs recent = new RecentOutputs();
 
+    /// The cost of the commands since the last batch, also of those that have failed.
+    long pendingCostBytes;
+
     ProgramStateMachine(ShardStore shard, DedupRecords dedup) {
         this.shard = shard;
         this.dedup = dedup;
@@ -79,10 +82,11 @@ public final class ProgramStateMachine {
                             unreservedRows(stamp),
                             keysHere(call),
                             stamp,
-                            ProgramBudget.COMMAND);
+                            known.limits().scaled(ProgramBudget.COMMAND));
+            pendingCostBytes += run.costBytes();
             return switch (run) {
                 case ProgramRun.Failed failed -> recorded(command, failed.refusal(call.kind()));
-                case ProgramRun.Returned(Bytes output, List<Mutation> writes) -> {
+                case ProgramRun.Returned(Bytes output, List<Mutation> writes, _) -> {
                     requireUnreserved(new Command.EvaluatedWrite(command.tag(), writes));
                     KvStateMachine.write(writes, shard.rows().writes(stamp, history));
                     yield recorded(command, output, index, stamp);
@@ -187,7 +191,7 @@ public final class ProgramStateMachine {
 
     /// Runs a query at once; empty if it needs more than the host's loop can spare.
     public Optional<ProgramRun> runShort(ProgramCall call, ShardPrograms known, HybridTime now) {
-        ProgramBudget budget = ProgramBudget.SHORT_QUERY;
+        ProgramBudget budget = known.limits().scaled(ProgramBudget.SHORT_QUERY);
         HybridTime time = HybridTime.max(now, shard.appliedStamp());
         RowSource rows = shard.rows().programRows(time).passingAtMost(budget.steps());
         try {
@@ -209,17 +213,30 @@ public final class ProgramStateMachine {
     /// A job that runs the query on the present rows. Nothing may be
     /// [pending][ShardStore#hasPending].
     public ProgramJob job(ProgramCall call, ShardPrograms known, HybridTime now) {
-        return job(find(call, known), call.arguments(), keysHere(call), now);
+        return job(
+                find(call, known),
+                call.arguments(),
+                keysHere(call),
+                now,
+                known.limits().scaled(ProgramBudget.QUERY));
     }
 
     /// The same for a program that no request has named, on keys of this shard.
     public ProgramJob job(ShardProgram program, Bytes arguments, KeyRange keys, HybridTime now) {
+        return job(program, arguments, keys, now, ProgramBudget.QUERY);
+    }
+
+    private ProgramJob job(
+            ShardProgram program,
+            Bytes arguments,
+            KeyRange keys,
+            HybridTime now,
+            ProgramBudget budget) {
         Invariant.check(!shard.hasPending(), "%s is read within a batch", shard.shard());
         HybridTime time = HybridTime.max(now, shard.appliedStamp());
         KvStore.Snapshot snapshot = shard.rows().snapshot();
         RowSource rows = shard.rows().programRows(snapshot, time);
         return new ProgramJob(
-                snapshot,
-                () -> ProgramRun.of(program, arguments, rows, keys, time, ProgramBudget.QUERY));
+                snapshot, () -> ProgramRun.of(program, arguments, rows, keys, time, budget));
     }
 }

@@ -276,6 +276,10 @@ public final class ShardRows {
         layout = layout.releaseExpired(stamp, store.latest(), batch);
     }
 
+    long pendingBytes() {
+        return changes.bytes() + merged.changedBytes();
+    }
+
     void addTo(KvBatch batch) {
         changes.addTo(batch);
         merged.addTo(batch);

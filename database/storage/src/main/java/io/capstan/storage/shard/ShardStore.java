@@ -508,6 +508,11 @@ public final class ShardStore {
         return applied.index() != inStore.index();
     }
 
+    /// What the entries since the last batch have written, and what their programs have cost.
+    public long pendingBytes() {
+        return rows.pendingBytes() + programs.pendingCostBytes;
+    }
+
     /// Whether the next entry has to wait until the batch is written, because of a [staged
     /// part][StagedParts]. `next` is its command, if it has one.
     public boolean mustWriteBefore(@Nullable Command next) {
@@ -545,6 +550,7 @@ public final class ShardStore {
         Invariant.check(draining, "the changes of %s were not collected", shard);
         draining = false;
         rows.written();
+        programs.pendingCostBytes = 0;
         rows.writtenUntil(applied.stamp());
         transactions.written();
         descriptorChanged = false;

@@ -34,6 +34,7 @@ final class UnflushedVersions {
     private final TreeMap<Bytes, Optional<Row>> newest = new TreeMap<>();
 
     private int versionsInNewest;
+    private long bytes;
     private DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
 
@@ -60,6 +61,10 @@ final class UnflushedVersions {
 
     ScanCache.Partition scanned() {
         return scanned;
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     boolean isEmpty() {
@@ -119,6 +124,7 @@ final class UnflushedVersions {
             scanned.written(each.storeKey());
         }
         versions.clear();
+        bytes = 0;
         newest.clear();
         versionsInNewest = 0;
         if (deletedRanges.isCheckDue())
@@ -144,6 +150,7 @@ final class UnflushedVersions {
                 Bytes routingKey = partitioning.routingKey(key);
                 Bytes storeKey = StoreKeys.version(span.section(), routingKey, stamp);
                 versions.add(new Version(routingKey, row, storeKey, stored));
+                bytes += storeKey.length() + stored.length();
                 if (row.isPresent()) deletedRanges.rowWritten(routingKey);
                 else deletedRanges.rowDeleted(routingKey, SeenRows.NONE, HybridTime.ZERO);
                 history.add(routingKey).add(stored);

@@ -5,8 +5,6 @@ import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.Numbers;
 import io.capstan.dynamo.value.Value;
 import java.math.BigDecimal;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A part of an expression that has a value.
@@ -73,9 +71,7 @@ public sealed interface Operand
                 throw incorrectType();
             // Nested calls could otherwise build a list of many times an item's size.
             if (left.size() + right.size() > 2 * Item.MAX_BYTES) throw Update.tooLarge();
-            List<Value> joined = new ArrayList<>(left.elements());
-            joined.addAll(right.elements());
-            return new Value.ListOf(joined);
+            return left.followedBy(right);
         }
     }
 

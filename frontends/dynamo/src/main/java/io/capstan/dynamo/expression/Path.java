@@ -34,7 +34,7 @@ public record Path(List<Step> steps) implements Operand {
                         case Member(String name) ->
                                 value instanceof Item map ? map.get(name) : null;
                         case Element(int index) ->
-                                value instanceof Value.ListOf(List<Value> list)
+                                value instanceof Value.ListOf(List<Value> list, _)
                                                 && index < list.size()
                                         ? list.get(index)
                                         : null;

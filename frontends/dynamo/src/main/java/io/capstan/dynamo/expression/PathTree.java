@@ -85,7 +85,7 @@ public final class PathTree {
             Item kept = project(map);
             return kept.isEmpty() ? null : kept;
         }
-        if (!(value instanceof Value.ListOf(List<Value> list))) return null;
+        if (!(value instanceof Value.ListOf(List<Value> list, _))) return null;
         List<Value> kept = new ArrayList<>();
         elements.headMap(list.size())
                 .forEach((index, child) -> {

@@ -15,12 +15,16 @@ public final class DynamoPrograms {
     static final int TRIM_QUEUE = 24;
     static final int READ_STREAM = 25;
     static final int EXPIRE = 26;
+    static final int NUMBER_SOME_PENDING = 27;
 
     private DynamoPrograms() {}
 
     public static ShardPrograms register(ShardPrograms programs) {
         return programs.with(WRITE, SlotCall.program(WriteProgram::write, WriteProgram::deletes))
                 .with(NUMBER_PENDING, SlotCall.program(WriteProgram::numberPending))
+                .with(
+                        NUMBER_SOME_PENDING,
+                        SlotCall.program((slot, _, _) -> WriteProgram.numberWithinLimit(slot)))
                 .with(READ, new ReadProgram())
                 .with(INSTALL, RulePrograms::install)
                 .with(RETIRE, SlotCall.program((slot, _, _) -> RulePrograms.retire(slot)))

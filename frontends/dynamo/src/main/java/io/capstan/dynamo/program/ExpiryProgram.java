@@ -81,7 +81,7 @@ final class ExpiryProgram {
     static void expire(Slot slot, WireReader in) {
         long first = in.varint();
         long now = slot.rows.time().millis();
-        for (Row row : listed(slot, first, BATCH_ROWS)) {
+        for (Row row : listed(slot, first, slot.rows.scaled(BATCH_ROWS))) {
             long seconds = row.key().longAt(RowKind.PREFIX_BYTES);
             if (dueMillis(seconds) > now) break;
             Bytes rowKey =

@@ -45,7 +45,7 @@ public final class QueuePrograms {
     static void read(Slot slot, WireWriter out) {
         long delivered = slot.number(RowKind.DELIVERED.in(slot.prefix));
         List<Queued> page =
-                slot.page(after(slot, delivered), PAGE_ROWS, PAGE_BYTES).stream()
+                slot.page(after(slot, delivered), slot.rows.scaled(PAGE_ROWS), PAGE_BYTES).stream()
                         .map(row -> new Queued(row.key().longAt(RowKind.PREFIX_BYTES), row.value()))
                         .toList();
         writeChanges(out, page)

@@ -91,7 +91,7 @@ public final class RulePrograms {
         List<Row> page =
                 slot.page(
                         new KeyRange(position.slice(Long.BYTES, position.length()), items.until()),
-                        FILL_ROWS,
+                        slot.rows.scaled(FILL_ROWS),
                         FILL_BYTES);
         for (Row row : page) {
             ItemChange arrival =

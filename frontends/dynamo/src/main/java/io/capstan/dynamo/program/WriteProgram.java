@@ -24,6 +24,11 @@ public final class WriteProgram {
     /// further entries.
     private static final int PENDING_ROWS = 32;
 
+    /// The same by what the entry reads and writes: a short pending row can stand for a large item.
+    private static final int PENDING_STEPS = 1 << 16;
+
+    private static final int PENDING_BYTES = 8 << 20;
+
     private WriteProgram() {}
 
     /// The images that the caller needs: before and after a write, and the item that failed the
@@ -122,9 +127,27 @@ public final class WriteProgram {
 
     /// Returns whether there were any.
     static boolean numberSomePending(Slot slot) {
-        List<Row> pending =
-                slot.page(RowKind.PENDING_CHANGE.range(slot.prefix), PENDING_ROWS, 1 << 20);
+        List<Row> pending = firstPending(slot);
         for (Row row : pending) slot.itemToChange(RowKind.ITEM.forItem(row.key()));
         return !pending.isEmpty();
+    }
+
+    /// Numbers at least one pending change, and never exceeds the budget. It needs cluster version
+    /// 14.
+    public static SlotCall<Boolean> numberWithinLimit(WriteRules rules, Bytes slot) {
+        return SlotCall.command(
+                DynamoPrograms.NUMBER_SOME_PENDING, slot, SlotCall.arguments(rules), _ -> true);
+    }
+
+    static void numberWithinLimit(Slot slot) {
+        for (Row row : firstPending(slot)) {
+            slot.itemToChange(RowKind.ITEM.forItem(row.key()));
+            if (slot.rows.hasUsed(PENDING_STEPS, PENDING_BYTES)) return;
+        }
+    }
+
+    private static List<Row> firstPending(Slot slot) {
+        return slot.page(
+                RowKind.PENDING_CHANGE.range(slot.prefix), slot.rows.scaled(PENDING_ROWS), 1 << 20);
     }
 }

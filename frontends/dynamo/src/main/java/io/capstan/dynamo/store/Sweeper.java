@@ -2,7 +2,9 @@ package io.capstan.dynamo.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
 import io.capstan.dynamo.program.QueuePrograms;
+import io.capstan.dynamo.program.SlotCall;
 import io.capstan.dynamo.program.WriteProgram;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.serving.GatewayNode;
@@ -122,9 +124,11 @@ public final class Sweeper {
                         return page.changes().isEmpty()
                                 ? Deferred.done()
                                 : delivery.drain(table, slot);
-                    return storage.call(
-                                    table,
-                                    WriteProgram.numberPending(table.rules(), slot, List.of()))
+                    SlotCall<?> numbering =
+                            node.view().allows(Feature.BOUNDED_STEPS)
+                                    ? WriteProgram.numberWithinLimit(table.rules(), slot)
+                                    : WriteProgram.numberPending(table.rules(), slot, List.of());
+                    return storage.call(table, numbering)
                             .then(_ -> delivery.drain(table, slot))
                             .then(_ -> sweep(table, slot));
                 });

@@ -124,15 +124,30 @@ public sealed interface Value
         }
     }
 
-    record ListOf(List<Value> elements) implements Value {
+    /// It keeps its size, because an expression can ask for that of a long list many times.
+    record ListOf(List<Value> elements, int size) implements Value {
+        private static final int EMPTY_BYTES = 3;
+
+        public ListOf(List<Value> elements) {
+            this(elements, sizeOf(elements));
+        }
+
+        /// Copies nothing. So an update can join long lists many times before it turns out too
+        /// large.
+        public ListOf followedBy(ListOf tail) {
+            if (elements.isEmpty()) return tail;
+            if (tail.elements.isEmpty()) return this;
+            return new ListOf(
+                    new JoinedList(elements, tail.elements), size + tail.size - EMPTY_BYTES);
+        }
+
         @Override
         public ValueType type() {
             return ValueType.L;
         }
 
-        @Override
-        public int size() {
-            int size = 3;
+        private static int sizeOf(List<Value> elements) {
+            int size = EMPTY_BYTES;
             for (Value element : elements) size += 1 + element.size();
             return size;
         }

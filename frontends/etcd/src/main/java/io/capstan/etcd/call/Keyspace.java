@@ -5,6 +5,7 @@ import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -32,6 +33,7 @@ import io.capstan.serving.cluster.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +76,11 @@ public final class Keyspace {
 
     private void findTable() {
         TableId found = node.view().table(TABLE).map(TableEntry::id).orElse(null);
-        boolean isReplaced = table != null && !table.equals(found);
+        boolean isReplaced =
+                table != null
+                        && !table.equals(found)
+                        && (found == null || !node.view().isCopyOf(found, table));
+        if (!Objects.equals(table, found)) seenIndex = 0;
         table = found;
         shard =
                 found == null
@@ -84,11 +90,11 @@ public final class Keyspace {
                                 .findFirst()
                                 .orElse(null);
         if (!isReplaced) return;
-        seenRevision = seenIndex = 0;
+        seenRevision = 0;
         replacementListeners.forEach(Runnable::run);
     }
 
-    /// The listener runs when the table has been dropped, or another one has taken its name.
+    /// The listener runs when the table has been dropped, or one that is not its copy has its name.
     public void onReplacement(Runnable listener) {
         replacementListeners.add(listener);
     }
@@ -113,7 +119,9 @@ public final class Keyspace {
                             findTable();
                             run(
                                     node.cluster(),
-                                    Step.CONTINUE,
+                                    node.view().allows(Feature.BOUNDED_STEPS)
+                                            ? Step.UPGRADE
+                                            : Step.CONTINUE,
                                     Bytes.EMPTY,
                                     answer -> created(answer.status()));
                         },
@@ -223,7 +231,8 @@ public final class Keyspace {
         submit(node.cluster(), LINEARIZABLE, new Query.Program(call, (int) wait.toMillis()), then);
     }
 
-    /// Takes steps of the deletion that `opened` has begun, until its revision is current.
+    /// Takes steps of the deletion that `opened` has begun, until it is complete. One that has met
+    /// only deleted keys takes no revision.
     public void complete(Call call, Answer opened, Runnable then) {
         run(
                 node.cluster(call.user()),
@@ -231,7 +240,7 @@ public final class Keyspace {
                 Bytes.EMPTY,
                 answer -> {
                     if (answer.kind() == Answer.Kind.FAILED) call.close(EtcdError.TIMEOUT.status());
-                    else if (answer.revision() > opened.revision()) then.run();
+                    else if (answer.isDone() || answer.revision() > opened.revision()) then.run();
                     else complete(call, opened, then);
                 });
     }
@@ -255,7 +264,8 @@ public final class Keyspace {
             return Answer.failed(statusOf(outcome));
         if (output.isEmpty()) return new Answer(Answer.Kind.BUSY, 0, output);
         Answer answer = Protobuf.decode(Answer.class, output);
-        if (!asked.equals(table)) return answer;
+        if (table == null || !(asked.equals(table) || node.view().isCopyOf(table, asked)))
+            return answer;
         seenRevision = Math.max(seenRevision, answer.revision());
         long known = node.view().term(done.shard());
         if (known > term) {

@@ -2,6 +2,8 @@ package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
 import io.capstan.etcd.message.Cluster;
+import io.capstan.etcd.message.Field;
+import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
@@ -41,7 +43,19 @@ public record Answer(Kind kind, long revision, Bytes body) {
     }
 
     /// The answer to [Step#SUMMARY].
-    public record Summary(long compacted, long bytes, List<Cluster.Alarm> alarms) {}
+    public record Summary(
+            long compacted, long bytes, List<Cluster.Alarm> alarms, boolean isUpgraded) {}
+
+    /// The answer to [Step#PAGE].
+    ///
+    /// @param next if it has ended after examining many rows, the key at which to go on
+    public record Page(
+            @Field(number = 2) List<KeyValue> kvs, boolean more, @Field(number = 5) Bytes next) {
+        /// The first key of the next page, if there are `more`.
+        public Bytes rest() {
+            return next.isEmpty() ? kvs.getLast().key().concat(Keys.ZERO) : next;
+        }
+    }
 
     /// Asks for the changes of some keys from a place on. If it `waits`, the program has no output
     /// until the history reaches that place.

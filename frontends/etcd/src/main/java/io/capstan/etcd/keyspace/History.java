@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. All changes of one run have the revision after [State#revision], which [#commit] makes
 ///    current.
 /// 2. Of each key, the history holds all changes from [State#released] on, and the last one before
-///    it unless that is a deletion.
+///    it unless that is a deletion, or was replaced at that revision.
 final class History {
     /// Each step of a compaction looks at so many changes; a deadline starts the next.
     private static final int SWEEP_STEP = 256;
@@ -59,6 +59,13 @@ final class History {
 
     /// Passes the keys that exist at `revision` to `visitor`, in order, until it returns false.
     void scan(Keys keys, long revision, Predicate<Change> visitor) {
+        var _ = scan(keys, revision, ScanLimit.NONE, visitor);
+    }
+
+    /// The same within a limit. If that ends the scan, it returns the key at which to go on, and
+    /// otherwise nothing. It passes at least one key.
+    Bytes scan(Keys keys, long revision, ScanLimit limit, Predicate<Change> visitor) {
+        Bytes[] next = {Bytes.EMPTY};
         if (keys.isSingle()) {
             Change change = at(newest(keys.key()), revision);
             boolean _ = change != null && visitor.test(change);
@@ -66,10 +73,15 @@ final class History {
             rows.scan(
                     RowKeys.newest(keys),
                     row -> {
-                        Change change = at(Change.decode(row.value()), revision);
-                        return change == null || visitor.test(change);
+                        Change newest = Change.decode(row.value());
+                        Change change = at(newest, revision);
+                        if (change != null && !visitor.test(change)) return false;
+                        if (state.isUpgraded && limit.isReachedBy(rows))
+                            next[0] = newest.kv().key().concat(Keys.ZERO);
+                        return next[0].isEmpty();
                     });
         }
+        return next[0];
     }
 
     void scanChanges(Place from, long untilRevision, Predicate<Change> visitor) {
@@ -128,22 +140,25 @@ final class History {
 
     /// Takes one step of compaction, and returns whether another is needed.
     boolean sweep() {
+        // Deleting keys and compacting at that revision must free their values: without space, no
+        // put can make a later revision.
+        long until = state.isUpgraded && state.released > 0 ? state.released + 1 : state.released;
         List<Change> passed = new ArrayList<>();
         scanChanges(
                 state.swept,
-                state.released,
-                change -> passed.add(change) && passed.size() < SWEEP_STEP);
+                until,
+                change -> passed.add(change) && passed.size() < rows.scaled(SWEEP_STEP));
         passed.forEach(this::removeReplacedBy);
-        boolean isMore = passed.size() == SWEEP_STEP;
-        state.swept = isMore ? passed.getLast().place().next() : Place.startOf(state.released);
+        boolean isMore = passed.size() == rows.scaled(SWEEP_STEP);
+        state.swept = isMore ? passed.getLast().place().next() : Place.startOf(until);
         return isMore;
     }
 
     private void removeReplacedBy(Change change) {
         Change replaced =
                 change.earlier().isEmpty() ? null : read(RowKeys.history(change.previous()));
-        if (replaced != null) remove(replaced);
-        if (change.kv().exists()) return;
+        if (replaced != null && replaced.kv().modRevision() < state.released) remove(replaced);
+        if (change.kv().exists() || change.kv().modRevision() == state.released) return;
         remove(change);
         Change newest = newest(change.kv().key());
         if (newest != null && newest.place().equals(change.place()))

@@ -40,7 +40,8 @@ public final class KeyspaceProgram implements ShardProgram {
                     Step.RELEASE,
                     Step.CONTINUE,
                     Step.REVOKE,
-                    Step.RENEW);
+                    Step.RENEW,
+                    Step.UPGRADE);
 
     public static ShardPrograms register(ShardPrograms programs) {
         return programs.with(KIND, new KeyspaceProgram());
@@ -72,7 +73,7 @@ public final class KeyspaceProgram implements ShardProgram {
                 : FREEING_STEPS.contains(Step.of(arguments));
     }
 
-    private static boolean hasPut(Kv.TxnRequest txn) {
+    public static boolean hasPut(Kv.TxnRequest txn) {
         for (Kv.RequestOp op : txn.bothBranches())
             if (op.requestPut() != null
                     || (op.request() instanceof Kv.TxnRequest nested && hasPut(nested)))
@@ -111,8 +112,9 @@ public final class KeyspaceProgram implements ShardProgram {
     private static Answer read(Step step, Bytes request, ProgramRows rows, State state) {
         History history = new History(rows, state);
         Leases leases = new Leases(rows);
-        Operations operations = new Operations(state, history, leases);
-        Reads reads = new Reads(state, history);
+        Operations operations =
+                new Operations(rows, state, history, leases, Operations.MAX_QUERY_BYTES);
+        Reads reads = new Reads(rows, state, history);
         Record response =
                 switch (step) {
                     case RANGE ->
@@ -125,7 +127,9 @@ public final class KeyspaceProgram implements ShardProgram {
                     case PAGE -> reads.page(Protobuf.decode(Kv.RangeRequest.class, request));
                     case CHANGES ->
                             reads.changes(Protobuf.decode(Answer.ChangesRequest.class, request));
-                    case SUMMARY -> new Answer.Summary(state.compacted, state.bytes, state.alarms);
+                    case SUMMARY ->
+                            new Answer.Summary(
+                                    state.compacted, state.bytes, state.alarms, state.isUpgraded);
                     case HASH ->
                             reads.hash(
                                     Protobuf.decode(Cluster.HashRequest.class, request).revision());
@@ -146,7 +150,8 @@ public final class KeyspaceProgram implements ShardProgram {
                             CONTINUE,
                             ALARM,
                             IMPORT,
-                            RELEASE ->
+                            RELEASE,
+                            UPGRADE ->
                             throw new IllegalArgumentException(step + " is no query");
                 };
         return response == null
@@ -159,6 +164,6 @@ public final class KeyspaceProgram implements ShardProgram {
         if (state.has(Cluster.AlarmType.CORRUPT)) throw EtcdError.CORRUPT.exception();
         if (request.revision() > 0) state.requireReadable(request.revision());
         Selection selection = operations.select(request, MAX_RANGE_BYTES);
-        return selection.exceeds(MAX_RANGE_BYTES) ? null : selection.response(null);
+        return selection == null ? null : selection.response(null);
     }
 }

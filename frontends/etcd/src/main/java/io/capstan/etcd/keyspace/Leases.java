@@ -72,10 +72,16 @@ final class Leases {
     /// The lease's keys from `first` on, in order.
     List<Bytes> attached(long id, Bytes first, int limit) {
         List<Bytes> keys = new ArrayList<>();
+        long[] bytes = {0};
         Bytes end = RowKeys.attachment(id, Bytes.EMPTY).prefixEnd();
         rows.scan(
                 new KeyRange(RowKeys.attachment(id, first), end),
-                row -> keys.add(RowKeys.attachedKey(row.key())) && keys.size() < limit);
+                row -> {
+                    keys.add(RowKeys.attachedKey(row.key()));
+                    bytes[0] += keys.getLast().length();
+                    rows.requireOutputFits(bytes[0]);
+                    return keys.size() < limit;
+                });
         return keys;
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
@@ -29,30 +30,55 @@ import org.jspecify.annotations.Nullable;
 /// A transaction first decides all its comparisons, nested ones too, on the state before it. Then
 /// it checks the chosen operations, and runs them in order; each sees the earlier ones.
 final class Operations {
+    /// A range in a transaction that only reads is given up once it holds so much. A command's
+    /// budget is small enough by itself.
+    static final long MAX_QUERY_BYTES = 32 << 20;
+
+    /// Protobuf adds at least so much to a key and its value.
+    private static final int MIN_FIELD_BYTES = 8;
+
+    /// Keys that exist, and the key at which to look for more; empty if there are none.
+    record Found(List<Change> keys, Bytes next) {}
+
+    private final ProgramRows rows;
     private final State state;
     private final History history;
     private final Leases leases;
+    private final long maxHeldBytes;
 
-    Operations(State state, History history, Leases leases) {
+    /// The keys and values that a transaction's answer has so far.
+    private long answerBytes;
+
+    Operations(ProgramRows rows, State state, History history, Leases leases, long maxHeldBytes) {
+        this.rows = rows;
+        this.maxHeldBytes = maxHeldBytes;
         this.state = state;
         this.history = history;
         this.leases = leases;
     }
 
-    /// Stops early once it [exceeds][Selection#exceeds] `maxBytes`, unless that is no limit.
-    Selection select(RangeRequest request, long maxBytes) {
+    /// Null if it [exceeds][Selection#exceeds] `maxBytes`, unless that is no limit, or has examined
+    /// too many rows.
+    @Nullable Selection select(RangeRequest request, long maxBytes) {
+        boolean isLimited = maxBytes != Long.MAX_VALUE;
         Selection selection = new Selection(request);
         long revision = request.revision() > 0 ? request.revision() : history.latest();
-        history.scan(
-                request.keys(),
-                revision,
-                change -> {
-                    if (selection.counts(change.kv()))
-                        selection.add(
-                                selection.needsValues() ? history.withValue(change) : change.kv());
-                    return maxBytes == Long.MAX_VALUE || !selection.exceeds(maxBytes);
-                });
-        return selection;
+        Bytes next =
+                history.scan(
+                        request.keys(),
+                        revision,
+                        isLimited ? ScanLimit.RANGE : ScanLimit.NONE,
+                        change -> {
+                            if (selection.counts(change.kv()))
+                                selection.add(
+                                        selection.needsValues()
+                                                ? history.withValue(change)
+                                                : change.kv());
+                            if (selection.bytes() > maxHeldBytes)
+                                rows.requireOutputFits(selection.bytes());
+                            return !isLimited || !selection.exceeds(maxBytes);
+                        });
+        return isLimited && (!next.isEmpty() || selection.exceeds(maxBytes)) ? null : selection;
     }
 
     PutResponse put(PutRequest request) {
@@ -90,11 +116,16 @@ final class Operations {
                 header, request.prevKv() && old != null ? history.withValue(old) : null);
     }
 
-    /// The keys that exist, but no more than `limit`.
-    List<Change> existing(Keys keys, int limit) {
+    /// The keys that exist, but no more than `most`.
+    Found existing(Keys keys, int most, ScanLimit limit) {
         List<Change> found = new ArrayList<>();
-        history.scan(keys, Long.MAX_VALUE, change -> found.add(change) && found.size() < limit);
-        return found;
+        Bytes next =
+                history.scan(
+                        keys,
+                        Long.MAX_VALUE,
+                        limit,
+                        change -> found.add(change) && found.size() < most);
+        return new Found(found, found.size() == most ? found.getLast().kv().key() : next);
     }
 
     DeleteRangeResponse delete(List<Change> found, boolean wantsPrevious, boolean hasHeader) {
@@ -134,8 +165,22 @@ final class Operations {
         boolean succeeded = decisions.remove();
         List<ResponseOp> responses = new ArrayList<>();
         for (RequestOp op : succeeded ? request.success() : request.failure())
-            responses.add(run(op, decisions));
+            responses.add(counted(run(op, decisions)));
         return new TxnResponse(header, succeeded, responses);
+    }
+
+    /// Fails as the finished answer would, but before that is collected and encoded.
+    private ResponseOp counted(ResponseOp response) {
+        if (response.responseRange() != null) response.responseRange().kvs().forEach(this::count);
+        if (response.responseDeleteRange() != null)
+            response.responseDeleteRange().prevKvs().forEach(this::count);
+        if (response.responsePut() != null) count(response.responsePut().prevKv());
+        rows.requireOutputFits(answerBytes);
+        return response;
+    }
+
+    private void count(@Nullable KeyValue kv) {
+        if (kv != null) answerBytes += MIN_FIELD_BYTES + kv.key().length() + kv.value().length();
     }
 
     private ResponseOp run(RequestOp op, ArrayDeque<Boolean> decisions) {
@@ -148,7 +193,8 @@ final class Operations {
                             null,
                             null,
                             delete(
-                                    existing(delete.keys(), Integer.MAX_VALUE),
+                                    existing(delete.keys(), Integer.MAX_VALUE, ScanLimit.NONE)
+                                            .keys(),
                                     delete.prevKv(),
                                     true),
                             null);
@@ -159,7 +205,8 @@ final class Operations {
     }
 
     private RangeResponse range(RangeRequest request) {
-        return select(request, Long.MAX_VALUE).response(Header.at(history.latest()));
+        return Objects.requireNonNull(select(request, Long.MAX_VALUE))
+                .response(Header.at(history.latest()));
     }
 
     /// All keys of the range must satisfy it. If there is none, the numbers are 0, and a comparison

@@ -1,5 +1,7 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.KeyValue;
@@ -21,29 +23,36 @@ final class Reads {
     /// A page of changes ends after looking at so many, whether they were asked for or not.
     private static final int MAX_EXAMINED = 8192;
 
+    private final ProgramRows rows;
     private final State state;
     private final History history;
 
-    Reads(State state, History history) {
+    Reads(ProgramRows rows, State state, History history) {
+        this.rows = rows;
         this.state = state;
         this.history = history;
     }
 
     /// The first keys of the range; `more` says whether the page was full.
-    Kv.RangeResponse page(Kv.RangeRequest request) {
+    Answer.Page page(Kv.RangeRequest request) {
         state.requireReadable(request.revision());
         boolean needsValues = new Selection(request).needsValues();
         List<KeyValue> kvs = new ArrayList<>();
         long[] bytes = {0};
-        history.scan(
-                request.keys(),
-                request.revision(),
-                change -> {
-                    kvs.add(needsValues ? history.withValue(change) : change.kv().withoutValue());
-                    bytes[0] += Selection.bytes(kvs.getLast());
-                    return bytes[0] < PAGE_BYTES;
-                });
-        return new Kv.RangeResponse(null, kvs, bytes[0] >= PAGE_BYTES, 0);
+        Bytes next =
+                history.scan(
+                        request.keys(),
+                        request.revision(),
+                        ScanLimit.PAGE,
+                        change -> {
+                            kvs.add(
+                                    needsValues
+                                            ? history.withValue(change)
+                                            : change.kv().withoutValue());
+                            bytes[0] += Selection.bytes(kvs.getLast());
+                            return bytes[0] < PAGE_BYTES;
+                        });
+        return new Answer.Page(kvs, bytes[0] >= PAGE_BYTES || !next.isEmpty(), next);
     }
 
     Answer.Changes changes(Answer.ChangesRequest request) {
@@ -76,7 +85,7 @@ final class Reads {
         }
 
         boolean add(Change change) {
-            if (bytes >= PAGE_BYTES || ++examined > MAX_EXAMINED) {
+            if (bytes >= PAGE_BYTES || ++examined > rows.scaled(MAX_EXAMINED)) {
                 next = change.place();
                 return false;
             }

@@ -1,5 +1,6 @@
 package io.capstan.etcd.keyspace;
 
+import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.MalformedDataException;
@@ -14,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// The keyspace's counters and its unfinished work: one row, which a run reads at its start and
 /// writes at its end.
 ///
-/// The row holds the time of the entry that wrote it. If the row's version differs, a restore has
-/// written it, and clients may have seen revisions that the backup lacks. The revision then leaps
-/// to the time of the restore in microseconds, which no keyspace reaches by counting. The history
-/// ends there, so every watcher learns that it must read again.
+/// After a restore or a recovery, clients may have seen revisions that the rows lack. The revision
+/// then leaps to the first number of the [HistoryEpoch]. The history ends there, so every watcher
+/// learns that it must read again. Before it [#isUpgraded], the keyspace knows a restore by the
+/// row's version, which then differs from the time in it; but so it does after an online copy.
 public final class State {
     static final long NEVER_COMPACTED = -1;
 
@@ -42,7 +43,8 @@ public final class State {
             @Nullable OpenDeletion deletion,
             List<Cluster.Alarm> alarms,
             long migration,
-            long migrationStep) {}
+            long migrationStep,
+            boolean isUpgraded) {}
 
     long revision = 1;
     long compacted = NEVER_COMPACTED;
@@ -64,12 +66,18 @@ public final class State {
     long migration;
     long migrationStep;
 
+    /// Whether the steps follow the rules of cluster version 14: they end by the rows that they
+    /// examine, and renewals pass an open deletion. It is stored, so all replicas change their
+    /// rules at the same entry, and earlier entries keep their results.
+    boolean isUpgraded;
+
     /// Whether the run must write the row.
     boolean isChanged;
 
     static State read(ProgramRows rows) {
         State state = new State();
         rows.get(RowKeys.STATE).ifPresent(state::load);
+        state.leapTo(HistoryEpoch.firstNumber(rows.epoch()));
         return state;
     }
 
@@ -87,8 +95,15 @@ public final class State {
         alarms = stored.alarms();
         migration = stored.migration();
         migrationStep = stored.migrationStep();
-        if (stored.time() != row.version().value())
-            compacted = released = revision = Math.max(revision + 1, row.version().millis() * 1000);
+        isUpgraded = stored.isUpgraded();
+        if (!isUpgraded && stored.time() != row.version().value())
+            leapTo(Math.max(revision + 1, HistoryEpoch.firstNumber(row.version())));
+    }
+
+    private void leapTo(long first) {
+        if (first <= revision) return;
+        compacted = revision = first;
+        release(first);
     }
 
     void write(ProgramRows rows) {
@@ -107,7 +122,15 @@ public final class State {
                                 deletion,
                                 alarms,
                                 migration,
-                                migrationStep)));
+                                migrationStep,
+                                isUpgraded)));
+    }
+
+    /// The deletions of the last released revision have stayed, so the sweep passes it again.
+    void release(long upTo) {
+        if (upTo <= released) return;
+        if (isUpgraded && swept.revision() >= released) swept = Place.startOf(released);
+        released = upTo;
     }
 
     void requireReadable(long at) {

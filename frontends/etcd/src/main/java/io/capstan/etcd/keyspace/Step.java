@@ -31,7 +31,9 @@ public enum Step {
     IMPORT(42),
     /// Lets compaction remove the history before a revision.
     RELEASE(43),
-    BATCH(44);
+    BATCH(44),
+    /// Sets [State#isUpgraded], before any other work. It needs cluster version 14.
+    UPGRADE(45);
 
     private static final List<Step> ALL = List.of(values());
 

@@ -41,19 +41,22 @@ final class Writes {
     private final History history;
     private final Leases leases;
     private final Operations operations;
+    private final int deletionStep;
 
     Writes(ProgramRows rows, State state) {
         this.rows = rows;
         this.state = state;
         history = new History(rows, state);
         leases = new Leases(rows);
-        operations = new Operations(state, history, leases);
+        operations = new Operations(rows, state, history, leases, Long.MAX_VALUE);
+        deletionStep = rows.scaled(DELETION_STEP);
     }
 
     Answer run(Step step, Bytes request) {
+        if (step == Step.UPGRADE) return upgrade();
         if (step == Step.IMPORT)
             return load(Protobuf.decode(Migration.ImportRequest.class, request));
-        if (state.migration != 0 || state.deletion != null) return postpone(step, request);
+        if (state.migration != 0 || awaitsDeletion(step, request)) return postpone(step, request);
         if (state.has(AlarmType.CORRUPT)
                 && !List.of(Step.ALARM, Step.CONTINUE, Step.EXPIRE, Step.RELEASE).contains(step))
             throw EtcdError.CORRUPT.exception();
@@ -80,9 +83,25 @@ final class Writes {
                     TIME_TO_LIVE,
                     LEASES,
                     READING_TXN,
-                    IMPORT ->
+                    IMPORT,
+                    UPGRADE ->
                     throw new IllegalArgumentException(step + " is no command");
         };
+    }
+
+    private Answer upgrade() {
+        state.isUpgraded = true;
+        // A deadline that has failed for long is tried only rarely.
+        if (state.deletion != null) continueLater();
+        return stored(Kind.DONE);
+    }
+
+    /// A renewal changes no key, and a long deletion must not cost a holder its lease.
+    private boolean awaitsDeletion(Step step, Bytes request) {
+        return state.deletion != null
+                && !(state.isUpgraded
+                        && step == Step.RENEW
+                        && lease(request) != state.deletion.lease());
     }
 
     private static long lease(Bytes request) {
@@ -98,12 +117,14 @@ final class Writes {
     }
 
     private Answer delete(Kv.DeleteRangeRequest request) {
-        List<Change> found = operations.existing(request.keys(), DELETION_STEP);
+        Operations.Found found =
+                operations.existing(request.keys(), deletionStep, ScanLimit.DELETION);
         boolean isLong =
                 request.prevKv()
-                        && found.stream().mapToLong(Change::bytes).sum() > MAX_PREVIOUS_BYTES;
-        if (found.size() < DELETION_STEP && !isLong)
-            return committed(operations.delete(found, request.prevKv(), false));
+                        && found.keys().stream().mapToLong(Change::bytes).sum()
+                                > MAX_PREVIOUS_BYTES;
+        if (found.next().isEmpty() && !isLong)
+            return committed(operations.delete(found.keys(), request.prevKv(), false));
         state.deletion = new OpenDeletion(request.keys(), 0);
         continueLater();
         return stored(Kind.OPENED);
@@ -116,26 +137,27 @@ final class Writes {
     }
 
     private void continueDeletion(OpenDeletion deletion) {
-        List<Change> found =
+        Operations.Found found =
                 deletion.lease() == 0
-                        ? operations.existing(deletion.rest(), DELETION_STEP)
-                        : leases
-                                .attached(deletion.lease(), deletion.rest().key(), DELETION_STEP)
-                                .stream()
-                                .map(key -> Objects.requireNonNull(history.newest(key)))
-                                .toList();
-        found.forEach(history::delete);
+                        ? operations.existing(deletion.rest(), deletionStep, ScanLimit.DELETION)
+                        : attached(deletion);
+        found.keys().forEach(history::delete);
         boolean wasOpen = state.deletion != null;
-        if (found.size() == DELETION_STEP) {
-            state.deletion =
-                    new OpenDeletion(
-                            deletion.rest().from(found.getLast().kv().key()), deletion.lease());
+        if (!found.next().isEmpty()) {
+            state.deletion = new OpenDeletion(deletion.rest().from(found.next()), deletion.lease());
         } else {
             state.deletion = null;
             if (deletion.lease() != 0) leases.remove(deletion.lease());
             history.commit();
         }
         if (wasOpen || state.deletion != null) continueLater();
+    }
+
+    private Operations.Found attached(OpenDeletion deletion) {
+        List<Bytes> keys = leases.attached(deletion.lease(), deletion.rest().key(), deletionStep);
+        return new Operations.Found(
+                keys.stream().map(key -> Objects.requireNonNull(history.newest(key))).toList(),
+                keys.size() == deletionStep ? keys.getLast() : Bytes.EMPTY);
     }
 
     private Answer compact(long revision) {
@@ -161,7 +183,7 @@ final class Writes {
     }
 
     private Answer release(long revision) {
-        state.released = Math.max(state.released, Math.min(revision, state.compacted));
+        state.release(Math.min(revision, state.compacted));
         if (state.released < state.compacted) releaseLater();
         return sweep();
     }

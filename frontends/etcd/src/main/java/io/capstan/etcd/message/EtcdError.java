@@ -48,7 +48,7 @@ public enum EtcdError {
     KEY_TOO_LONG(3, "capstan: the key has more than 4000 bytes; shorten it"),
     TRANSACTION_TOO_LARGE(
             8,
-            "capstan: the transaction reads or deletes too many keys; use Range or DeleteRange outside it"),
+            "capstan: the transaction reads or deletes too many keys; use Range or DeleteRange outside it, or compact deleted keys"),
     ANSWER_TOO_LARGE(8, "capstan: the answer is too large; read the range in pages with a limit"),
     MIGRATING(9, "capstan: the keyspace takes no writes until `capstan migrate etcd` has finished"),
     NOT_EMPTY(9, "capstan: the keyspace has been written; migrate into one that has not"),

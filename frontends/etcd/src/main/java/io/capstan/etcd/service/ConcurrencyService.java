@@ -13,6 +13,7 @@ import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.space.Quota;
 import io.capstan.etcd.watch.EncodedEvent;
 import io.capstan.etcd.watch.Watcher;
 import io.capstan.etcd.watch.Watchers;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The services `Lock` and `Election`; see [Candidate].
 record ConcurrencyService(
-        Keyspace keyspace, Watchers watchers, Access access, LeaseService leases) {
+        Keyspace keyspace, Watchers watchers, Access access, LeaseService leases, Quota quota) {
     /// The lease of a candidate that names none. Nobody renews it.
     private static final long OWN_LEASE_SECONDS = 60;
 
@@ -82,12 +83,17 @@ record ConcurrencyService(
                     call.then(answer ->
                             compete(call, name, answer.as(Lease.Granted.class).id(), value, won)));
         else
-            leases.authorize(
+            admit(
                     call,
-                    List.of(lease),
+                    lease,
+                    name.length() + value.length(),
                     () ->
                             new Candidate(call, keyspace, watchers, prefix(name), lease, won)
                                     .enter(value));
+    }
+
+    private void admit(Call call, long lease, int bytes, Runnable write) {
+        leases.authorize(call, List.of(lease), () -> quota.admit(call, bytes, write));
     }
 
     void proclaim(Call call, Concurrency.ProclaimRequest request, Bytes encoded) {
@@ -100,9 +106,10 @@ record ConcurrencyService(
                         List.of(Kv.Compare.createdAt(leader.key(), leader.rev())),
                         List.of(Kv.RequestOp.of(put)),
                         List.of());
-        leases.authorize(
+        admit(
                 call,
-                List.of(leader.lease()),
+                leader.lease(),
+                encoded.length(),
                 () ->
                         keyspace.run(
                                 call,

@@ -6,6 +6,7 @@ import io.capstan.etcd.auth.Access;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
+import io.capstan.etcd.keyspace.KeyspaceProgram;
 import io.capstan.etcd.keyspace.Selection;
 import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.EtcdError;
@@ -19,13 +20,14 @@ import io.capstan.etcd.message.Kv.RangeResponse;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
 import io.capstan.etcd.message.Status;
+import io.capstan.etcd.space.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
 /// The service `KV`. It checks a request and its user's permissions, and passes it on as it came.
-record KvService(Keyspace keyspace, Access access, LeaseService leases) {
+record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota quota) {
     /// The most that a node collects for one answer; a longer range is refused.
     private static final long MAX_ANSWER_BYTES = 128 << 20;
 
@@ -93,7 +95,7 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
                         failed.accept(answer.status());
                         return;
                     }
-                    RangeResponse found = answer.as(RangeResponse.class);
+                    Answer.Page found = answer.as(Answer.Page.class);
                     for (KeyValue kv : found.kvs()) if (selection.counts(kv)) selection.add(kv);
                     if (selection.bytes() > MAX_ANSWER_BYTES)
                         failed.accept(EtcdError.ANSWER_TOO_LARGE.status());
@@ -103,7 +105,7 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
                         collect(
                                 call,
                                 request,
-                                rest.from(found.kvs().getLast().key().concat(Keys.ZERO)),
+                                rest.from(found.rest()),
                                 revision,
                                 selection,
                                 then,
@@ -118,7 +120,11 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
         leases.authorize(
                 call,
                 List.of(request.lease()),
-                () -> keyspace.run(call, Step.PUT, encoded, call::reply));
+                () ->
+                        quota.admit(
+                                call,
+                                encoded.length(),
+                                () -> keyspace.run(call, Step.PUT, encoded, call::reply)));
     }
 
     void deleteRange(Call call, DeleteRangeRequest request, Bytes encoded) {
@@ -175,8 +181,13 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases) {
             read(call, Step.READING_TXN, false, encoded, isSerializable, call::reply);
         } else {
             RequestChecks.size(encoded);
+            Runnable write = () -> keyspace.run(call, Step.TXN, encoded, call::reply);
             leases.authorize(
-                    call, leaseIds, () -> keyspace.run(call, Step.TXN, encoded, call::reply));
+                    call,
+                    leaseIds,
+                    KeyspaceProgram.hasPut(request)
+                            ? () -> quota.admit(call, encoded.length(), write)
+                            : write);
         }
     }
 

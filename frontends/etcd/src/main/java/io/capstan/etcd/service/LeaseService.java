@@ -12,6 +12,7 @@ import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Status;
+import io.capstan.etcd.space.Quota;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The service `Lease`. To use, renew or revoke a lease, a user must be allowed to write all keys
 /// that are attached to it.
-record LeaseService(Keyspace keyspace, Access access) {
+record LeaseService(Keyspace keyspace, Access access, Quota quota) {
     /// While a stream has more renewals waiting, its client is slowed down.
     private static final int MAX_WAITING_RENEWALS = 1024;
 
@@ -55,7 +56,8 @@ record LeaseService(Keyspace keyspace, Access access) {
 
     void grant(Call call, Lease.GrantRequest request, Bytes encoded) {
         access.requireSome(call, Privilege.WRITE);
-        keyspace.run(call, Step.GRANT, request, call::reply);
+        quota.admit(
+                call, encoded.length(), () -> keyspace.run(call, Step.GRANT, request, call::reply));
     }
 
     void revoke(Call call, Lease.Id request, Bytes encoded) {

@@ -18,6 +18,7 @@ import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Migration;
 import io.capstan.etcd.message.Watch;
+import io.capstan.etcd.space.Quota;
 import io.capstan.etcd.watch.WatchStream;
 import io.capstan.etcd.watch.Watchers;
 import java.util.LinkedHashMap;
@@ -34,11 +35,11 @@ public final class Methods {
     private final Map<String, Method<?>> byJsonPath = new LinkedHashMap<>();
     private String service = "";
 
-    public Methods(Keyspace keyspace, Accounts accounts, Tokens tokens) {
+    public Methods(Keyspace keyspace, Accounts accounts, Tokens tokens, Quota quota) {
         Access access = new Access(accounts);
         Watchers watchers = new Watchers(keyspace);
-        LeaseService leases = new LeaseService(keyspace, access);
-        addKv(new KvService(keyspace, access, leases));
+        LeaseService leases = new LeaseService(keyspace, access, quota);
+        addKv(new KvService(keyspace, access, leases, quota));
         service = "etcdserverpb.Watch";
         add(
                 "Watch",
@@ -53,7 +54,7 @@ public final class Methods {
                                 watchers,
                                 keys -> access.allows(call, Privilege.READ, keys)));
         addLeases(leases);
-        addConcurrency(new ConcurrencyService(keyspace, watchers, access, leases));
+        addConcurrency(new ConcurrencyService(keyspace, watchers, access, leases, quota));
         addCluster(new ClusterService(keyspace, access));
         addAuth(new AuthService(keyspace, accounts, access, tokens));
     }

@@ -230,7 +230,7 @@ class KeyspaceProgramTest {
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(
                         "RANGE01 PAGE02 CHANGES03 SUMMARY04 HASH05 TIME_TO_LIVE06 LEASES07 READING_TXN08 READING_BATCH09 PUT20 DELETE21 TXN22"
-                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b BATCH2c");
+                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b BATCH2c UPGRADE2d");
         assertThat(
                         shard.rows().values().stream()
                                 .map(row -> row.key().hex() + "=" + row.value().hex() + "\n")

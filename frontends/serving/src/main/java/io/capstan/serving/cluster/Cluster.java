@@ -12,6 +12,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
@@ -31,6 +32,12 @@ import java.util.function.Function;
 /// Requests in flight at the same time have no order, even on one row. A gateway that owes its
 /// client an order waits for the first outcome.
 public interface Cluster {
+    /// The refusal of a request that does not fit into the node's memory budget at present.
+    Outcome.Refused NO_MEMORY =
+            new Outcome.Refused(
+                    ErrorCode.OVERLOADED,
+                    "the node has no memory for this request now; retry later, ask for less at once, or raise the setting memory_budget");
+
     /// The deadline of the calls that take none.
     Duration DEADLINE = Duration.ofSeconds(10);
 

@@ -46,4 +46,7 @@ public interface ClusterView {
 
     /// The listener runs soon after the catalog has changed, or a node has failed or come back.
     void onChange(Runnable listener);
+
+    /// Whether online copies have led from `earlier` to `table`, which so has all its rows.
+    boolean isCopyOf(TableId table, TableId earlier);
 }

@@ -20,7 +20,8 @@ public interface GatewayLoop {
     Runnable schedule(Duration delay, Runnable task);
 
     /// Computes on another thread, and gives the result to `then` on the loop. `work` must not
-    /// touch anything that the loop changes. If it throws, `failed` gets the exception.
+    /// touch anything that the loop changes. If it throws, `failed` gets the exception. It gets
+    /// [NodeBusy] if too much work waits.
     <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed);
 
     /// Logs an exception that shows a defect in Capstan. A simulation fails.

@@ -5,12 +5,14 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.cluster.GatewayKind;
@@ -41,6 +43,7 @@ public final class GatewayHost {
     private final GatewayLoop loop;
     private final SortedMap<GatewayKind, String> addresses = new TreeMap<>();
     private final ClusterView view;
+    private final Backpressure backpressure;
     private final SessionPool foreground;
     private final Cluster background;
 
@@ -49,10 +52,24 @@ public final class GatewayHost {
         this.loop = loop;
         catalog = host.knowledge().catalog();
         view = new HostView(host, loop, Collections.unmodifiableSortedMap(addresses));
-        foreground = new SessionPool(loop, access, host.id());
+        backpressure = new Backpressure(loop, this::isBusy);
+        foreground =
+                new SessionPool(
+                        loop, access, host.id(), host.memory(), backpressure::requestWasShed);
         background =
                 new PortCluster(
-                        loop, view, new SessionPool(loop, access, host.id()), Requester.BACKGROUND);
+                        loop,
+                        view,
+                        new SessionPool(loop, access, host.id(), host.memory(), () -> {}),
+                        Requester.BACKGROUND);
+    }
+
+    private boolean isBusy() {
+        return host.isBacklogged() || foreground.isFull() || host.memory().freeBytes() == 0;
+    }
+
+    public Backpressure backpressure() {
+        return backpressure;
     }
 
     /// Why no gateway can serve yet; empty if they can.
@@ -104,6 +121,8 @@ public final class GatewayHost {
                 new PortCluster(loop, view, foreground, Requester.FOREGROUND),
                 background,
                 users,
+                host.memory(),
+                backpressure,
                 counter);
     }
 
@@ -114,6 +133,8 @@ public final class GatewayHost {
             PortCluster cluster,
             Cluster background,
             Users users,
+            NodeMemory memory,
+            Backpressure backpressure,
             RequestCounter counter)
             implements GatewayNode {
 

@@ -63,6 +63,12 @@ final class HostView implements ClusterView {
     }
 
     @Override
+    public boolean isCopyOf(TableId table, TableId earlier) {
+        return catalog.copies().leadingTo(table).stream()
+                .anyMatch(copy -> copy.source().id().equals(earlier));
+    }
+
+    @Override
     public HybridTime time() {
         return host.requestPort().time();
     }

@@ -5,16 +5,24 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.PortSession;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requester;
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.memory.MemoryAccount;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +40,19 @@ public final class SessionPool {
     /// With all of them full, requests wait in the sessions, which shed load as a client does.
     private static final int MAX_SESSIONS = 16;
 
+    /// A shorter answer is not charged.
+    private static final int FREE_ANSWER_BYTES = 8 << 10;
+
+    /// A gateway decodes an answer, and encodes it for its client.
+    private static final int ANSWER_COPIES = 3;
+
+    private record Callback(boolean isPlainRead, Consumer<Outcome> then) {}
+
+    /// An outcome that waits for the end of the host's turn.
+    private record Answer(Outcome outcome, Consumer<Outcome> then, MemoryAccount account) {}
+
+    private final NodeMemory memory;
+    private final Runnable onShedding;
     private final GatewayLoop loop;
     private final PortAccess access;
     private final NodeId self;
@@ -39,7 +60,19 @@ public final class SessionPool {
     private SessionToken newestWrite = SessionToken.NONE;
     private int overflows;
 
+    /// For a few small requests.
     public SessionPool(GatewayLoop loop, PortAccess access, NodeId self) {
+        this(loop, access, self, NodeMemory.UNLIMITED, () -> {});
+    }
+
+    SessionPool(
+            GatewayLoop loop,
+            PortAccess access,
+            NodeId self,
+            NodeMemory memory,
+            Runnable onShedding) {
+        this.memory = memory;
+        this.onShedding = onShedding;
         this.loop = loop;
         this.access = access;
         this.self = self;
@@ -47,6 +80,31 @@ public final class SessionPool {
 
     public void submit(ClientRequest request, Requester requester, Consumer<Outcome> then) {
         sessionWithRoom().submit(request, requester, then);
+    }
+
+    /// Whether a further request would have to wait in its session.
+    boolean isFull() {
+        return sessions.size() == MAX_SESSIONS
+                && sessions.stream().noneMatch(each -> each.session.hasRoom());
+    }
+
+    /// One turn can answer thousands of reads. Those without memory are dropped at once, and
+    /// refused.
+    private Answer charged(Outcome outcome, Callback callback) {
+        MemoryAccount account = memory.openAccount();
+        long bytes = outcome instanceof Outcome.Done done ? bytesOf(done.result()) : 0;
+        if (bytes > FREE_ANSWER_BYTES && !account.tryTake(ANSWER_COPIES * bytes)) {
+            if (callback.isPlainRead) return new Answer(Cluster.NO_MEMORY, callback.then, account);
+            account.take(ANSWER_COPIES * bytes);
+        }
+        return new Answer(outcome, callback.then, account);
+    }
+
+    private static long bytesOf(Result result) {
+        long bytes = result instanceof Result.ProgramOutput(Bytes output) ? output.length() : 0;
+        if (result instanceof Result.Rows found)
+            for (Row row : found.rows()) bytes += row.key().length() + row.value().length();
+        return bytes;
     }
 
     private PooledSession sessionWithRoom() {
@@ -67,7 +125,8 @@ public final class SessionPool {
     private final class PooledSession {
         private final NodeId endpoint = NodeId.client(loop.randomLong());
         private final PortSession session;
-        private final Map<Long, Consumer<Outcome>> callbacks = new LinkedHashMap<>();
+        private final Map<Long, Callback> callbacks = new LinkedHashMap<>();
+        private final ArrayDeque<Answer> answers = new ArrayDeque<>();
         private final Runnable drain = this::drain;
         private boolean isDrainScheduled;
         private long timerNanos = Long.MAX_VALUE;
@@ -92,14 +151,27 @@ public final class SessionPool {
                 session.session().merge(newestWrite);
             callbacks.put(
                     session.submit(loop.monotonicNanos(), loop.wallMillis(), request, requester),
-                    then);
+                    new Callback(
+                            request.ask() instanceof Query query && !query.isTransactional(),
+                            then));
             drainSoon();
         }
 
         /// Called in the host's turn, so the callbacks run after it.
         private void answered(RequestId id, Outcome outcome) {
+            if (outcome instanceof Outcome.Refused refused
+                    && refused.code() == ErrorCode.OVERLOADED) onShedding.run();
             session.answered(id, outcome, loop.monotonicNanos());
+            takeResults();
             drainSoon();
+        }
+
+        private void takeResults() {
+            for (RequestResult result : session.drainResults())
+                answers.add(
+                        charged(
+                                result.outcome(),
+                                Objects.requireNonNull(callbacks.remove(result.ticket()))));
         }
 
         private void drainSoon() {
@@ -109,7 +181,8 @@ public final class SessionPool {
 
         private void drain() {
             isDrainScheduled = false;
-            for (RequestResult result : session.drainResults()) finish(result);
+            takeResults();
+            while (!answers.isEmpty()) finish(answers.remove());
             long next = session.nextTimerNanos();
             if (next >= timerNanos) return;
             cancelTimer.run();
@@ -120,14 +193,15 @@ public final class SessionPool {
                             this::elapsed);
         }
 
-        private void finish(RequestResult result) {
-            if (result.outcome() instanceof Outcome.Done done
+        private void finish(Answer answer) {
+            answer.account.close();
+            if (answer.outcome() instanceof Outcome.Done done
                     && !(done.result() instanceof Result.Rows)
                     && done.stamp().isAfter(newestWrite.seen()))
                 newestWrite = new SessionToken(done.stamp(), HybridTime.ZERO, new TreeMap<>());
             try {
-                Objects.requireNonNull(callbacks.remove(result.ticket())).accept(result.outcome());
-            } catch (RuntimeException | StackOverflowError defect) {
+                answer.then.accept(answer.outcome);
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
                 // The other clients must still get their answers.
                 loop.reportDefect(defect);
             }

@@ -1,11 +1,12 @@
 package io.capstan.sql.execution;
 
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.port.RowProgramRunner;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionContext;
-import io.capstan.sql.memory.NodeMemory;
 import io.capstan.sql.memory.SessionMemory;
+import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.StatementContext;
@@ -26,7 +27,10 @@ final class ShardContext implements StatementContext, FunctionContext {
     ShardContext(RowProgramRunner.Rows rows) {
         this.rows = rows;
         memory =
-                new SessionMemory(new NodeMemory(MAX_BYTES, bytes -> usedBytes += bytes), () -> 0)
+                new SessionMemory(
+                                new SqlMemory(
+                                        new NodeMemory(MAX_BYTES, bytes -> usedBytes += bytes)),
+                                () -> 0)
                         .statement();
     }
 

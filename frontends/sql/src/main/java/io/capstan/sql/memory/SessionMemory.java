@@ -14,7 +14,7 @@ public final class SessionMemory {
     private static final long STEP_BYTES = 64 << 10;
 
     private final LongSupplier transactionSize;
-    private NodeMemory node;
+    private SqlMemory node;
     private StatementMemory statement;
     private long transactionBytes;
     private long keptBytes;
@@ -23,7 +23,7 @@ public final class SessionMemory {
     private long takenFromReserveBytes;
 
     /// `transactionSize` gives the bytes that the open transaction has buffered.
-    public SessionMemory(NodeMemory node, LongSupplier transactionSize) {
+    public SessionMemory(SqlMemory node, LongSupplier transactionSize) {
         this.node = node;
         this.transactionSize = transactionSize;
         statement = new StatementMemory(this);
@@ -70,7 +70,7 @@ public final class SessionMemory {
     public void close() {
         endStatement();
         setTaken(0);
-        node = NodeMemory.UNLIMITED;
+        node = SqlMemory.UNLIMITED;
     }
 
     void chargeTransaction() {
@@ -84,7 +84,7 @@ public final class SessionMemory {
     }
 
     long freeBytes() {
-        return STEP_BYTES + takenBytes - usedBytes + node.freeBytes();
+        return STEP_BYTES + takenBytes - usedBytes + node.budget().freeBytes();
     }
 
     /// Charges bytes, or releases them if the number is negative. A refusal changes nothing.
@@ -100,8 +100,8 @@ public final class SessionMemory {
     }
 
     private void take(long bytes) {
-        if (!node.tryTake(bytes)) {
-            if (!node.tryTakeFromReserve(bytes, takenFromReserveBytes))
+        if (!node.budget().tryTake(bytes)) {
+            if (!node.budget().tryTakeFromReserve(bytes, takenFromReserveBytes))
                 throw node.refusal(takenBytes + bytes);
             takenFromReserveBytes += bytes;
         }
@@ -110,7 +110,7 @@ public final class SessionMemory {
 
     private void setTaken(long bytes) {
         if (bytes == takenBytes) return;
-        node.add(bytes - takenBytes);
+        node.budget().add(bytes - takenBytes);
         takenFromReserveBytes =
                 Math.max(0, takenFromReserveBytes - Math.max(0, takenBytes - bytes));
         takenBytes = bytes;

@@ -1,6 +1,6 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.SqlMemory;
 
 /// Time and randomness for sessions. Many threads call it at once.
 public interface Environment {
@@ -12,7 +12,7 @@ public interface Environment {
     void sleep(long millis);
 
     /// The budget that all sessions share.
-    default NodeMemory memory() {
-        return NodeMemory.UNLIMITED;
+    default SqlMemory memory() {
+        return SqlMemory.UNLIMITED;
     }
 }

@@ -2,8 +2,8 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.error.Notice;
-import io.capstan.sql.memory.NodeMemory;
 import io.capstan.sql.memory.SessionMemory;
+import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.StatementText;
@@ -53,7 +53,7 @@ final class MemoryAccounting {
     private int statementsInText = 1;
     private @Nullable StatementResult result;
 
-    MemoryAccounting(NodeMemory node, TransactionState state) {
+    MemoryAccounting(SqlMemory node, TransactionState state) {
         cursors = state.cursors();
         notifications = state.notifications().pending();
         memory = new SessionMemory(node, () -> heapBytes(state.started()));

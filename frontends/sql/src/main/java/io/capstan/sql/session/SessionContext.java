@@ -123,7 +123,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         this.accounting = new MemoryAccounting(environment.memory(), state);
         database.temporary()
                 .chargeTo(
-                        accounting.statement().outlasting(), environment.memory().limitBytes() / 2);
+                        accounting.statement().outlasting(),
+                        environment.memory().budget().limitBytes() / 2);
         this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
         this.names = new SessionNames(this, values);

@@ -1,9 +1,10 @@
 package io.capstan.sql.execution;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Environment;
 import java.util.Arrays;
@@ -16,8 +17,8 @@ final class FilesInMemory implements Environment, TemporaryFiles {
     int limitBytes = Integer.MAX_VALUE;
 
     @Override
-    public NodeMemory memory() {
-        return new NodeMemory(Long.MAX_VALUE / 2, _ -> 0, Optional.of(this));
+    public SqlMemory memory() {
+        return new SqlMemory(NodeMemory.UNLIMITED, Optional.of(this));
     }
 
     @Override

@@ -3,11 +3,12 @@ package io.capstan.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.SqlMemory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -25,7 +26,7 @@ class SharedMemoryTest {
 
     private static final String SORTED = "select i, x from (" + ROWS + " offset 0) r order by -i";
 
-    private record Limited(NodeMemory memory) implements Environment {
+    private record Limited(SqlMemory memory) implements Environment {
         @Override
         public long unixMicros() {
             return 1;
@@ -41,7 +42,7 @@ class SharedMemoryTest {
     }
 
     private final NodeMemory memory = new NodeMemory(LIMIT_BYTES, new AtomicLong()::addAndGet);
-    private final TestDatabase holder = new TestDatabase(new Limited(memory));
+    private final TestDatabase holder = new TestDatabase(new Limited(new SqlMemory(memory)));
     private final TestDatabase other = holder.connect();
 
     @ParameterizedTest
