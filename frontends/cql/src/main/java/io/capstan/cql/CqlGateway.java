@@ -1,6 +1,7 @@
 package io.capstan.cql;
 
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.cql.catalog.SchemaRows;
 import io.capstan.cql.session.CqlNode;
 import io.capstan.cql.store.ClusterRowStore;
@@ -16,7 +17,12 @@ public final class CqlGateway implements Gateway.OverTcp {
     private final CqlNode sessions;
 
     public CqlGateway(GatewayNode node) {
-        store = new ClusterRowStore(node);
+        this(node, RequestLimits.MAX_VALUE_BYTES);
+}
+
+/// For simulations: with a lower limit on logged batches and conditional writes.
+public CqlGateway(GatewayNode node, int maxBatchBytes) {
+store = new ClusterRowStore(node, maxBatchBytes);
         sessions = new CqlNode(node, store);
     }
 

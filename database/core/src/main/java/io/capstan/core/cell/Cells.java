@@ -118,7 +118,11 @@ public final class Cells {
         return at < 0 ? null : cells.get(at);
     }
 
-    /// The position of exactly this cell in [#all]; negative if it is not there.
+    public boolean contains(Cell cell) {
+return indexOf(cell) >= 0;
+}
+
+/// The position of exactly this cell in [#all]; negative if it is not there.
     int indexOf(Cell cell) {
         int at = Collections.binarySearch(cells, cell, Cell::comparePlaces);
         return at >= 0 && cells.get(at).equals(cell) ? at : -1;

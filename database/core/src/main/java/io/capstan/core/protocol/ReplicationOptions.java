@@ -29,6 +29,7 @@ import java.time.Duration;
 /// - `quiesceAfter`: how long a shard must be idle and caught up before it stops its heartbeats.
 ///   Default 5 s.
 /// - `leases`: whether a leader may answer reads under its lease. Default true.
+/// - `maxCellRowBytes`: the most live bytes in a row of cells. 2 MiB; only simulations lower it.
 public record ReplicationOptions(
         Duration heartbeatInterval,
         Duration electionTimeout,
@@ -47,7 +48,7 @@ public record ReplicationOptions(
         int snapshotBytesPerSecond,
         int promotionLag,
         Duration quiesceAfter,
-        boolean leases) {
+        boolean leases, int maxCellRowBytes) {
     public static final ReplicationOptions DEFAULT =
             new ReplicationOptions(
                     Duration.ofMillis(100),
@@ -77,4 +78,30 @@ public record ReplicationOptions(
                 heartbeatInterval);
         Invariant.check(maxClockDrift >= 0 && maxClockDrift < 0.5, "clock drift %s", maxClockDrift);
     }
+
+public ReplicationOptions(
+        Duration heartbeatInterval,
+        Duration electionTimeout,
+        double maxClockDrift,
+        long maxClockErrorMillis,
+        int maxAppendEntries,
+        int maxAppendBytes,
+        int maxInflightAppends,
+        int maxInflightBytes,
+        int maxUncommittedEntries,
+        int maxUncommittedBytes,
+        int maxPendingReads,
+        int retainedEntries,
+        int snapshotChunkBytes,
+        int snapshotsAtOnce,
+        int snapshotBytesPerSecond,
+        int promotionLag,
+        Duration quiesceAfter,
+        boolean leases) {
+this(heartbeatInterval, electionTimeout, maxClockDrift, maxClockErrorMillis, maxAppendEntries, maxAppendBytes, maxInflightAppends, maxInflightBytes, maxUncommittedEntries, maxUncommittedBytes, maxPendingReads, retainedEntries, snapshotChunkBytes, snapshotsAtOnce, snapshotBytesPerSecond, promotionLag, quiesceAfter, leases, 2 << 20);
+}
+
+public ReplicationOptions withMaxCellRowBytes(int bytes) {
+return new ReplicationOptions(heartbeatInterval, electionTimeout, maxClockDrift, maxClockErrorMillis, maxAppendEntries, maxAppendBytes, maxInflightAppends, maxInflightBytes, maxUncommittedEntries, maxUncommittedBytes, maxPendingReads, retainedEntries, snapshotChunkBytes, snapshotsAtOnce, snapshotBytesPerSecond, promotionLag, quiesceAfter, leases, bytes);
+}
 }

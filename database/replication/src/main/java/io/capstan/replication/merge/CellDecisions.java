@@ -4,13 +4,17 @@ import io.capstan.core.Bytes;
 import io.capstan.core.cell.CellRows;
 import io.capstan.core.cell.Cells;
 import io.capstan.core.cell.Increments;
+import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Result;
+import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.VersionedRow;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,14 +24,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decides the writes to cells that depend on the coordinator's own rows: turns [Increments] into
-/// totals, and refuses to let a row grow beyond what one message can carry.
+/// totals, and refuses to let a row grow beyond what one message can carry ([CellRowSizes]).
 ///
 /// Invariant: an increment counts at most once. Only the replica that it names accepts it. That
 /// replica remembers it until it expires, and after a restart accepts none that it might have
 /// accepted before.
 final class CellDecisions {
-    /// A write that would leave a heavier row is refused.
-    static final int MAX_ROW_BYTES = 2 << 20;
+    
 
     /// The most increments that are remembered; more are refused as overload.
     private static final int MAX_COUNTED = 1 << 18;
@@ -45,6 +48,7 @@ final class CellDecisions {
 
     private final ReplicaState<?> state;
     private final LocalLog log;
+private final CellRowSizes sizes;
 
     /// The client that has been silent longest is first.
     private final LinkedHashMap<ClientId, Counted> byClient = new LinkedHashMap<>();
@@ -58,39 +62,28 @@ final class CellDecisions {
     CellDecisions(ReplicaState<?> state, LocalLog log) {
         this.state = state;
         this.log = log;
+sizes = new CellRowSizes(state);
     }
 
-    /// The write as it is sent; empty if the request was refused. `rowOf`: this replica's copy.
+    /// The write as it is sent; empty if the request was answered. `rowOf`: this replica's copy.
     Optional<CellWrite> decide(
             Request request,
             Command.ConditionalWrite operation,
             Function<Bytes, @Nullable VersionedRow> rowOf) {
-        CellWrite write = CellWrite.of(operation);
-        boolean counts = operation.mutations().stream().anyMatch(each -> !each.context().isEmpty());
+        CellWrite write = sizes.withExpiredDeleted(CellWrite.of(operation), rowOf);
+boolean counts = write.room().isEmpty() && operation.mutations().stream().anyMatch(each -> !each.context().isEmpty());
         Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
-        if (refused == null) refused = refusalOfSize(write, rowOf);
-        if (refused == null)
+        if (refused == null) refused = sizes.admit(write, rowOf);
+if (refused == null && !write.onlyAsks())
             return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
-        state.out.reply(request.id(), refused);
+        state.out.reply(request.id(), refused == null ? hasRoom() : refused);
         return Optional.empty();
     }
 
-    private static Outcome.@Nullable Refused refusalOfSize(
-            CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
-        for (Map.Entry<Bytes, Cells> each : write.rows().entrySet()) {
-            VersionedRow held = rowOf.apply(each.getKey());
-            if (held == null || held.weight() <= MAX_ROW_BYTES / 2) continue;
-            Cells before = CellRows.cellsOf(held);
-            int growth = before.merge(each.getValue()).encode().length() - before.encode().length();
-            if (growth > 0 && held.weight() + growth > MAX_ROW_BYTES)
-                return new Outcome.Refused(
-                        ErrorCode.VALUE_FULL,
-                        "a row would have more than "
-                                + MAX_ROW_BYTES
-                                + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
-        }
-        return null;
-    }
+    private Outcome.Done hasRoom() {
+var nothing = new ReadPosition(new Position.SeenEvents(VectorClock.EMPTY), HybridTime.ZERO);
+return new Outcome.Done(Result.WRITTEN, state.shard(), nothing, state.now.hybrid());
+}
 
     private Outcome.@Nullable Refused refusalOfIncrements(Command.ConditionalWrite operation) {
         RequestTag tag = operation.tag();
@@ -149,7 +142,7 @@ final class CellDecisions {
                                     element,
                                     isRepeated));
                 });
-        return new CellWrite(rows);
+        return new CellWrite(rows, write.room());
     }
 
     /// Whether the request is new.

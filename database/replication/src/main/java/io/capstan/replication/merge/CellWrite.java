@@ -1,11 +1,11 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.CellKeys;
 import io.capstan.core.cell.CellRows;
 import io.capstan.core.cell.Cells;
 import io.capstan.core.cell.Increments;
+import io.capstan.core.cell.RowRoom;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.VectorClock;
@@ -17,17 +17,32 @@ import java.util.List;
 import java.util.Map;
 
 /// A client's write to a table with `conflict=cells`, checked and decoded. Only its own cells
-/// travel to the replicas.
-public record CellWrite(Map<Bytes, Cells> rows) {
-    /// A write of more bytes to one row could fill that row in a few steps.
-    private static final int LARGE_BYTES = 16 << 10;
+/// travel to the replicas. `room` is the context of [RowRoom] that all its puts have, or empty.
+public record CellWrite(Map<Bytes, Cells> rows, Bytes room) {
+    
 
     /// Throws [MalformedDataException] if the operation is not made of valid cells.
     public static CellWrite of(Command.ConditionalWrite operation) {
         Map<Bytes, Cells> rows = new LinkedHashMap<>();
-        for (Mutation each : operation.mutations())
-            rows.merge(each.key(), cellsOf(each), Cells::merge);
-        return new CellWrite(rows);
+        Bytes room = Bytes.EMPTY;
+for (Mutation each : operation.mutations()) {
+if (rows.isEmpty()) room = roomOf(each);
+if (!room.equals(roomOf(each))) throw new MalformedDataException("only some of the puts ask for room, or were promised it");
+rows.merge(each.key(), cellsOf(each), Cells::merge);
+}
+return new CellWrite(rows, room);
+}
+
+private static Bytes roomOf(Mutation put) {
+return RowRoom.isContext(put.context()) ? put.context() : Bytes.EMPTY;
+}
+
+boolean onlyAsks() {
+return room.equals(RowRoom.ASKING);
+}
+
+boolean isPromised() {
+return room.equals(RowRoom.PROMISED);
     }
 
     private static Cells cellsOf(Mutation write) {
@@ -38,7 +53,7 @@ public record CellWrite(Map<Bytes, Cells> rows) {
         Cells cells = Cells.decodeUntrusted(put.value());
         if (cells.hasRangeDeletion() && !CellKeys.isHead(put.key()))
             throw new MalformedDataException("only a head row deletes ranges");
-        if (Increments.areIn(cells) == put.context().isEmpty())
+        if (Increments.areIn(cells) == put.context().equals(roomOf(put)))
             throw new MalformedDataException("exactly the puts with increments have a context");
         return cells;
     }
@@ -46,25 +61,11 @@ public record CellWrite(Map<Bytes, Cells> rows) {
     /// Whether the coordinator must look at its own rows first: for its totals, or because rows can
     /// grow without end by such writes.
     public boolean needsRows() {
-        for (Cells cells : rows.values()) if (mayGrow(cells)) return true;
-        return false;
+        for (Cells cells : rows.values()) if (RowRoom.mayGrow(cells)) return true;
+return onlyAsks();
     }
 
-    private static boolean mayGrow(Cells cells) {
-        int bytes = 0;
-        int replacedColumn = Cell.ROW;
-        for (Cell cell : cells.all()) {
-            if (cell.kind() == Cell.Kind.COLUMN_DELETION) replacedColumn = cell.column();
-            if (cell.kind() == Cell.Kind.INCREMENT) return true;
-            boolean isPart =
-                    !cell.element().isEmpty()
-                            || (cell.kind() == Cell.Kind.RANGE_DELETION && !cell.value().isEmpty());
-            if (isPart && (cell.column() == Cell.ROW || cell.column() != replacedColumn))
-                return true;
-            bytes += cell.element().length() + cell.value().length();
-        }
-        return bytes > LARGE_BYTES;
-    }
+    
 
     public List<VersionedRow> toRows(MutationHeader header) {
         List<VersionedRow> versions = new ArrayList<>(rows.size());

@@ -2,6 +2,7 @@ package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.locality.DeclaredReplicas;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.session.User;
@@ -18,7 +19,12 @@ public final class ClusterRowStore implements RowStore {
     private final SerialQueues serialQueues;
 
     public ClusterRowStore(GatewayNode node) {
-        requests = new TableRequests(node, node.cluster(), new LiveReplicas(node.view()));
+this(node, RequestLimits.MAX_VALUE_BYTES);
+}
+
+/// `maxRecordBytes`: a larger logged batch or conditional write is refused.
+public ClusterRowStore(GatewayNode node, int maxRecordBytes) {
+        requests = new TableRequests(node, node.cluster(), new LiveReplicas(node.view()), maxRecordBytes);
         serialQueues = new SerialQueues(requests);
     }
 
@@ -36,7 +42,7 @@ public final class ClusterRowStore implements RowStore {
     }
 
     private TableRequests through(Cluster cluster) {
-        return new TableRequests(requests.node(), cluster, requests.replicas());
+        return new TableRequests(requests.node(), cluster, requests.replicas(), requests.maxRecordBytes());
     }
 
     @Override
@@ -79,20 +85,11 @@ public final class ClusterRowStore implements RowStore {
         if (refusal == null) refusal = writer.shortage(writes, level);
         // A partition's update that is too large for one request stays atomic through the log.
         boolean needsLog = !counts && (parts > updates.size() || (logged && parts > 1));
-        if (refusal instanceof StoreOutcome.Unavailable && level == Level.ANY && !counts)
-            new BatchLog(requests).postpone(writes, done);
-        else if (refusal != null) done.accept(refusal);
-        else if (needsLog) new BatchLog(requests).write(writes, level, done);
-        else
-            writer.write(
-                    writes,
-                    level,
-                    counts
-                            ? StoreOutcome.Step.COUNTER
-                            : parts > 1
-                                    ? StoreOutcome.Step.UNLOGGED_BATCH
-                                    : StoreOutcome.Step.SIMPLE,
-                    done);
+        StoreOutcome.Step step = updates.size() <= 1 ? StoreOutcome.Step.SIMPLE : logged ? StoreOutcome.Step.BATCH : StoreOutcome.Step.UNLOGGED_BATCH;
+if (refusal instanceof StoreOutcome.Unavailable && level == Level.ANY && !counts) new BatchLog(requests).postpone(writes, step, done);
+else if (refusal != null) done.accept(refusal);
+else if (needsLog) new BatchLog(requests).write(writes, level, step, done);
+else writer.write(writes, level, counts ? StoreOutcome.Step.COUNTER : step, done);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.CellKeys;
 import io.capstan.core.cell.Cells;
 import io.capstan.core.cell.Increments;
+import io.capstan.core.cell.RowRoom;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestLimits;
@@ -14,6 +15,7 @@ import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Encoded cells for rows of one partition, as many as one request takes. Writing them again
@@ -32,7 +34,19 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
         return rows.getFirst().key();
     }
 
-    /// The writes of the updates and of their indexes.
+    boolean mayFillARow() {
+return rows.stream().anyMatch(row -> RowRoom.mayGrow(Cells.decode(row.value())));
+}
+
+RowWrite withContext(Bytes context) {
+return new RowWrite(table, role, rows.stream().map(row -> new Mutation.Put(row.key(), row.value(), context)).toList());
+}
+
+Stream<RowWrite> rowByRow() {
+return rows.stream().map(row -> new RowWrite(table, role, List.of(row)));
+}
+
+/// The writes of the updates and of their indexes.
     static List<RowWrite> of(List<PartitionUpdate> updates) {
         List<RowWrite> writes = new ArrayList<>(updates.size());
         for (PartitionUpdate update : updates) {

@@ -6,6 +6,8 @@ import io.capstan.core.Invariant;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.cell.Cells;
 import io.capstan.core.cell.Increments;
+import io.capstan.core.cell.RowRoom;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Mutation;
 import java.time.Duration;
 import java.util.Iterator;
@@ -43,17 +45,35 @@ record RowWriter(TableRequests requests) {
         else writeAll(writes, level, step, false, done);
     }
 
-    /// Writes what a batch or a register has stored. Parts that can never succeed are passed over:
-    /// their table is dropped, or their row is full.
-    void complete(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
-        writeAll(writes, level, StoreOutcome.Step.SIMPLE, true, done);
-    }
+    /// Asks whether the rows have room, before a batch or register stores the writes. It writes nothing.
+void askForRoom(List<RowWrite> writes, Level level, Runnable granted, Consumer<StoreOutcome> refused) {
+List<RowWrite> asking = hasPromises() ? writes.stream().filter(RowWrite::mayFillARow).map(write -> write.withContext(RowRoom.ASKING)).toList() : List.of();
+new Parts(asking, level, StoreOutcome.Step.READ, false, outcome -> {
+if (outcome instanceof StoreOutcome.Done) granted.run();
+else if (outcome instanceof StoreOutcome.Timeout silence) refused.accept(new StoreOutcome.Unavailable(level, silence.required(), silence.received()));
+else refused.accept(outcome);
+}).start();
+}
+
+/// The writes as they are sent once they are stored.
+List<RowWrite> promised(List<RowWrite> writes) {
+return hasPromises() ? writes.stream().map(write -> write.withContext(RowRoom.PROMISED)).toList() : writes;
+}
+
+private boolean hasPromises() {
+return requests.node().view().allows(Feature.PROMISED_CELLS);
+}
+
+/// Writes what a batch or a register has stored, except to dropped tables. The outcome is `Invalid` while a row has no room even so.
+void complete(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
+writeAll(promised(writes), level, StoreOutcome.Step.SIMPLE, true, done);
+}
 
     private void writeAll(
             List<RowWrite> writes,
             Level level,
             StoreOutcome.Step step,
-            boolean skipsHopeless,
+            boolean completes,
             Consumer<StoreOutcome> done) {
         List<RowWrite> entries =
                 writes.stream()
@@ -67,10 +87,10 @@ record RowWriter(TableRequests requests) {
                         entries,
                         level,
                         step,
-                        skipsHopeless,
+                        completes,
                         indexed -> {
                             if (indexed instanceof StoreOutcome.Done)
-                                new Parts(rows, level, step, skipsHopeless, done).start();
+                                new Parts(rows, level, step, completes, done).start();
                             else done.accept(indexed);
                         })
                 .start();
@@ -154,7 +174,7 @@ record RowWriter(TableRequests requests) {
         private final Iterator<RowWrite> unsent;
         private final Level level;
         private final StoreOutcome.Step step;
-        private final boolean skipsHopeless;
+        private final boolean completes;
         private final Consumer<StoreOutcome> done;
         private int inFlight;
         private boolean mayHaveWritten;
@@ -164,12 +184,12 @@ record RowWriter(TableRequests requests) {
                 List<RowWrite> writes,
                 Level level,
                 StoreOutcome.Step step,
-                boolean skipsHopeless,
+                boolean completes,
                 Consumer<StoreOutcome> done) {
             unsent = writes.iterator();
             this.level = level;
             this.step = step;
-            this.skipsHopeless = skipsHopeless;
+            this.completes = completes;
             this.done = done;
         }
 
@@ -188,12 +208,10 @@ record RowWriter(TableRequests requests) {
 
         private void ended(RowWrite write, StoreOutcome outcome) {
             inFlight--;
-            mayHaveWritten |=
-                    outcome instanceof StoreOutcome.Done || outcome instanceof StoreOutcome.Timeout;
+            mayHaveWritten |= step != StoreOutcome.Step.READ && !completes && (outcome instanceof StoreOutcome.Done || outcome instanceof StoreOutcome.Timeout);
             boolean isPassedOver =
                     outcome instanceof StoreOutcome.TableMissing
-                            ? skipsHopeless || write.role() == RowWrite.Role.INDEX_ENTRIES
-                            : skipsHopeless && outcome instanceof StoreOutcome.Invalid;
+                            && (completes || write.role() == RowWrite.Role.INDEX_ENTRIES);
             if (failure == null && !isPassedOver && !(outcome instanceof StoreOutcome.Done))
                 failure = outcome;
             start();

@@ -5,7 +5,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,14 +156,18 @@ final class SerialOperation {
     private void propose(Register register, RowWrite.Stored write) {
         Bytes value = write.encode();
         StoreOutcome refusal =
-                value.length() > RequestLimits.MAX_VALUE_BYTES
+                value.length() > requests.maxRecordBytes()
                         ? RowWrite.tooLong(
-                                "Conditional update", value, RequestLimits.MAX_VALUE_BYTES)
+                                "Conditional update", value, requests.maxRecordBytes())
                         : RowWrite.refusal(write.writes());
         if (refusal == null)
             refusal = new RowWriter(requests).shortage(write.writes(), levels.commit);
         if (refusal != null) finish(refusal);
-        else if (requests.isPast(deadlineNanos)) giveUp();
+else new RowWriter(requests).askForRoom(write.writes(), Level.QUORUM, () -> replace(register, write, value), this::fail);
+}
+
+private void replace(Register register, RowWrite.Stored write, Bytes value) {
+if (requests.isPast(deadlineNanos)) giveUp();
         else
             requests.submit(
                     registers,
@@ -195,9 +198,8 @@ final class SerialOperation {
                     case ANY, ONE, LOCAL_ONE, QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL ->
                             Level.QUORUM;
                 };
-        new RowWriter(requests)
-                .write(
-                        chosen.pending(),
+        var writer = new RowWriter(requests);
+writer.write(writer.promised(chosen.pending()),
                         level,
                         StoreOutcome.Step.SIMPLE,
                         outcome -> {

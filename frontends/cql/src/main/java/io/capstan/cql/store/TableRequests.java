@@ -22,7 +22,9 @@ import java.util.function.Consumer;
 
 /// Sends single requests to tables by name, at CQL's levels, and says in CQL's terms why one
 /// failed. A request for which too few replicas are alive is not sent.
-record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas) {
+///
+/// @param maxRecordBytes the most that the batch log or a register stores for one statement
+record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, int maxRecordBytes) {
     /// How long one request may take; then it is a timeout.
     static final Duration DEADLINE = Duration.ofSeconds(5);
 
