@@ -2,6 +2,7 @@ package io.capstan.cql.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Condition;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 ///    copy.
 /// 2. A node announces a version only when no write that it planned by an older one is still
 ///    running.
+/// 3. After a restore or recovery no index counts as built, until [IndexRenewal] has replaced them.
 public final class SchemaFollower {
     private static final int WAIT_MILLIS = 5000;
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -50,6 +52,7 @@ public final class SchemaFollower {
     private boolean announcing;
     private boolean stopped;
     private boolean awaitsTable;
+private boolean distrustsIndexes;
 
     /// Counts the snapshots, so that an answer that another has overtaken is not taken for a newer
     /// one.
@@ -103,7 +106,15 @@ public final class SchemaFollower {
         if (version != schema.version()) announce();
     }
 
-    Bytes stamp() {
+    boolean distrustsIndexes() {
+return distrustsIndexes;
+}
+
+Bytes restoreMark() {
+return snapshot.mark(RestoreMark.KEY);
+}
+
+Bytes stamp() {
         return snapshot.stamp();
     }
 
@@ -195,25 +206,30 @@ public final class SchemaFollower {
     }
 
     private void install(SchemaRows.Snapshot next) {
-        if (!next.stamp().equals(snapshot.stamp())) {
-            var keyspaces = new TreeMap<>(builtIn);
-            next.keyspaces()
-                    .forEach((name, stored) ->
-                            keyspaces.put(
-                                    name.utf8(),
-                                    Objects.equals(stored, encoded.get(name))
-                                            ? schema.require(name.utf8())
-                                            : KeyspaceCodec.decode(stored)));
-            encoded = next.keyspaces();
-            schema = new Schema(next.stamp().longAt(0), keyspaces);
-        }
+        Bytes recovery = node.view().lastRecovery();
+boolean distrusts = !next.mark(RestoreMark.KEY).isEmpty() || (!awaitsTable && !recovery.isEmpty() && !recovery.equals(next.mark(SchemaRows.RECOVERY)));
+boolean isSameTrust = distrusts == distrustsIndexes;
+boolean hasKeyspaces = !next.stamp().equals(snapshot.stamp()) || !next.keyspaces().isEmpty();
+distrustsIndexes = distrusts;
+if (hasKeyspaces || !isSameTrust) {
+SortedMap<Bytes, Bytes> rows = hasKeyspaces ? next.keyspaces() : encoded;
+var keyspaces = new TreeMap<>(builtIn);
+rows.forEach((name, stored) -> keyspaces.put(name.utf8(), isSameTrust && Objects.equals(stored, encoded.get(name)) ? schema.require(name.utf8()) : decode(stored)));
+encoded = rows;
+schema = new Schema(next.stamp().longAt(0), keyspaces);
+}
         snapshot = next;
         generation++;
         announce();
         listeners.forEach(Runnable::run);
     }
 
-    private void announce() {
+    private Keyspace decode(Bytes stored) {
+Keyspace keyspace = KeyspaceCodec.decode(stored);
+return distrustsIndexes ? keyspace.withEachIndex(index -> index.unbuilt(index.id())) : keyspace;
+}
+
+private void announce() {
         long version = schema.version();
         if (announcing
                 || awaitsTable

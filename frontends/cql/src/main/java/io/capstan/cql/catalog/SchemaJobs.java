@@ -1,6 +1,7 @@
 package io.capstan.cql.catalog;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.cql.ddl.SchemaChange;
@@ -59,7 +60,9 @@ public final class SchemaJobs {
     private void look() {
         var first = writer.gateways().filter(ClusterNode::isAlive).findFirst();
         if (first.isPresent() && !first.get().id().equals(node.view().self())) return;
-        replicas.correct(this::look);
+        // Until a restore has ended, the schema does not describe the tables.
+if (follower.restoreMark().equals(RestoreMark.BEGUN)) return;
+replicas.correct(this::look);
         for (String table : follower.unclaimed())
             if (awaitingClaim.add(table))
                 node.loop().schedule(CLAIM_WAIT, () -> discardIfUnclaimed(table));
@@ -67,7 +70,12 @@ public final class SchemaJobs {
         if (!dropping && !follower.garbage().isEmpty()) drop(follower.garbage().getFirst());
         // A node that does not know the index would write rows without entries, even a dead one
         // that returns.
-        if (building || !writer.isAnnounced(follower.schema().version(), _ -> true)) return;
+        if (building || !isSchemaOfAllNodes()) return;
+if (follower.distrustsIndexes()) {
+building = true;
+new IndexRenewal(node, follower, writer).run(succeeded -> lookAgain(succeeded, () -> building = false));
+return;
+}
         for (Keyspace keyspace : follower.schema().keyspaces().values()) {
             for (Table table : keyspace.tables().values()) {
                 for (Index index : table.indexes())
@@ -76,7 +84,12 @@ public final class SchemaJobs {
         }
     }
 
-    private void discardIfUnclaimed(String table) {
+    /// A restore sets the version back, so a higher one proves nothing.
+private boolean isSchemaOfAllNodes() {
+return writer.gateways().allMatch(each -> follower.announcedBy(each.id()) == follower.schema().version());
+}
+
+private void discardIfUnclaimed(String table) {
         if (!follower.unclaimed().contains(table)) {
             awaitingClaim.remove(table);
             return;

@@ -1,6 +1,7 @@
 package io.capstan.cql.catalog;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.program.ProgramRows;
 import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.ProgramCall;
@@ -15,13 +16,16 @@ import java.util.TreeMap;
 /// The rows of the schema's table, and the shard program that nodes wait on for their changes.
 public final class SchemaRows {
     public static final int PROGRAM = 48;
-    static final String TABLE = "cql-schema";
+    static final String TABLE = RestoreMark.TABLE;
     static final Bytes STAMP = Bytes.utf8("v");
     static final Bytes KEYSPACE = Bytes.utf8("k");
     static final Bytes NODE = Bytes.utf8("n");
     private static final Bytes GARBAGE = Bytes.utf8("g");
 
-    /// Precedes the name in the row of garbage whose table a change may still come to use.
+    /// The last recovery after which the indexes were renewed. It lies beside the [RestoreMark].
+static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
+
+/// Precedes the name in the row of garbage whose table a change may still come to use.
     static final String UNCLAIMED = "+";
 
     /// The stamp of a schema that nobody has changed yet.
@@ -35,7 +39,12 @@ public final class SchemaRows {
             SortedMap<Bytes, Bytes> nodes,
             SortedMap<Bytes, Bytes> garbage,
             SortedMap<Bytes, Bytes> keyspaces) {
-        static Snapshot decode(Bytes output) {
+        /// Empty if there is no such row among those of the nodes.
+Bytes mark(Bytes key) {
+return nodes.getOrDefault(key.slice(NODE.length(), key.length()), Bytes.EMPTY);
+}
+
+static Snapshot decode(Bytes output) {
             var in = new BodyReader(output, ErrorKind.SERVER, "stored schema");
             Bytes stamp = in.raw(FIRST_STAMP.length());
             SortedMap<Bytes, Bytes> nodes = readRows(in);
@@ -80,7 +89,8 @@ public final class SchemaRows {
         writeRows(out, rows, NODE);
         writeRows(out, rows, GARBAGE);
         if (out.toBytes().equals(knownSummary)) return Bytes.EMPTY;
-        if (knownSummary.startsWith(stamp)) out.int8(0);
+        // A restore may write the stamp before the keyspaces.
+if (knownSummary.startsWith(stamp) && rows.value(RestoreMark.KEY).isEmpty()) out.int8(0);
         else writeRows(out, rows, KEYSPACE);
         return out.toBytes();
     }

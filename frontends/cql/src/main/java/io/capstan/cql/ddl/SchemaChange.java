@@ -22,7 +22,7 @@ public record SchemaChange(
         TYPE
     }
 
-    static SchemaChange of(Verb verb, Target target, String name, Keyspace after) {
+    public static SchemaChange of(Verb verb, Target target, String name, Keyspace after) {
         return new SchemaChange(verb, target, after.name(), name, after);
     }
 

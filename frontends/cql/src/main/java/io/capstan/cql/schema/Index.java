@@ -22,7 +22,11 @@ public record Index(
         return new Index(id, name, column, part, attachedAs, true);
     }
 
-    public boolean attached() {
+    public Index unbuilt(Bytes storageId) {
+return new Index(storageId, name, column, part, attachedAs, false);
+}
+
+public boolean attached() {
         return !attachedAs.isEmpty();
     }
 

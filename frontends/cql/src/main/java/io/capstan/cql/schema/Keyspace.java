@@ -11,6 +11,7 @@ import io.capstan.cql.type.Scalar;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A keyspace. Its columns and types contain the user types that they use, so these change
@@ -37,7 +38,13 @@ public record Keyspace(
                 name, replication, durableWrites, types, changed(tables, table.name(), table));
     }
 
-    public Keyspace withoutTable(String table) {
+    public Keyspace withEachIndex(UnaryOperator<Index> change) {
+var changed = new TreeMap<>(tables);
+changed.replaceAll((_, table) -> table.withIndexes(table.indexes().stream().map(change).toList()));
+return new Keyspace(name, replication, durableWrites, types, changed);
+}
+
+public Keyspace withoutTable(String table) {
         return new Keyspace(name, replication, durableWrites, types, changed(tables, table, null));
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.serving.cluster;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClusterId;
@@ -35,7 +36,10 @@ public interface ClusterView {
 
     Optional<DeclaredReplicas> declaredReplicas(TableId table);
 
-    /// In the order of their keys.
+    /// Names the last `capstan recover` of this cluster; empty if there was none.
+Bytes lastRecovery();
+
+/// In the order of their keys.
     List<ShardDescriptor> shards(TableId table);
 
     /// Empty if this node knows of none.

@@ -2,6 +2,7 @@ package io.capstan.serving.node;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.Liveness;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
@@ -133,6 +134,11 @@ final class HostView implements ClusterView {
     }
 
     @Override
+public Bytes lastRecovery() {
+return catalog.row(CatalogKeys.RECOVERED).orElse(Bytes.EMPTY);
+}
+
+@Override
     public List<ShardDescriptor> shards(TableId table) {
         return List.copyOf(catalog.shardsOf(table).values());
     }
