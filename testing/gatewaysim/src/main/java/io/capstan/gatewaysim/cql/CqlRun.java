@@ -24,7 +24,9 @@ final class CqlRun {
     private static final List<Integer> EXPECTED_ERRORS =
             List.of(CqlCall.UNAVAILABLE, CqlCall.OVERLOADED, CqlCall.BOOTSTRAPPING);
 
-    final GatewayNodes gateways;
+    private static final List<String> SIZE_ERRORS = List.of("Batch too large", "a row would have more than");
+
+final GatewayNodes gateways;
     private final ExternalWorkload.Run run;
     private final Randomness random;
     private final boolean purgesSoon;
@@ -38,7 +40,7 @@ final class CqlRun {
                 new GatewayNodes(
                         run.world(),
                         GatewayKind.CQL,
-                        CqlGateway::new,
+                        node -> new CqlGateway(node, maxRowBytes() / 2),
                         random.stream("gateways"),
                         defect ->
                                 report(
@@ -93,7 +95,8 @@ final class CqlRun {
                                 mark(CqlPlan.Mark.OUTCOME_UNKNOWN);
                             if (answer instanceof Answer.Refused(int code, String message)) {
                                 if (code == CqlCall.UNAVAILABLE) mark(CqlPlan.Mark.UNAVAILABLE);
-                                if (hasSchema && !EXPECTED_ERRORS.contains(code))
+                                boolean isTooLarge = text.contains(LoggedBatches.NOTES) && SIZE_ERRORS.stream().anyMatch(message::startsWith);
+if (hasSchema && !isTooLarge && !EXPECTED_ERRORS.contains(code))
                                     report(
                                             ViolationCollector.DEFECT,
                                             text + " got the error " + code + ": " + message);
@@ -135,7 +138,11 @@ final class CqlRun {
         return random;
     }
 
-    boolean purgesSoon() {
+    int maxRowBytes() {
+return run.world().options().replication().maxCellRowBytes();
+}
+
+boolean purgesSoon() {
         return purgesSoon;
     }
 
