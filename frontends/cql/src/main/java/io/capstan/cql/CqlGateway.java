@@ -18,11 +18,11 @@ public final class CqlGateway implements Gateway.OverTcp {
 
     public CqlGateway(GatewayNode node) {
         this(node, RequestLimits.MAX_VALUE_BYTES);
-}
+    }
 
-/// For simulations: with a lower limit on logged batches and conditional writes.
-public CqlGateway(GatewayNode node, int maxBatchBytes) {
-store = new ClusterRowStore(node, maxBatchBytes);
+    /// For simulations: with a lower limit on logged batches and conditional writes.
+    public CqlGateway(GatewayNode node, int maxBatchBytes) {
+        store = new ClusterRowStore(node, maxBatchBytes);
         sessions = new CqlNode(node, store);
     }
 

@@ -119,10 +119,10 @@ public final class Cells {
     }
 
     public boolean contains(Cell cell) {
-return indexOf(cell) >= 0;
-}
+        return indexOf(cell) >= 0;
+    }
 
-/// The position of exactly this cell in [#all]; negative if it is not there.
+    /// The position of exactly this cell in [#all]; negative if it is not there.
     int indexOf(Cell cell) {
         int at = Collections.binarySearch(cells, cell, Cell::comparePlaces);
         return at >= 0 && cells.get(at).equals(cell) ? at : -1;

@@ -48,7 +48,8 @@ public record ReplicationOptions(
         int snapshotBytesPerSecond,
         int promotionLag,
         Duration quiesceAfter,
-        boolean leases, int maxCellRowBytes) {
+        boolean leases,
+        int maxCellRowBytes) {
     public static final ReplicationOptions DEFAULT =
             new ReplicationOptions(
                     Duration.ofMillis(100),
@@ -79,29 +80,67 @@ public record ReplicationOptions(
         Invariant.check(maxClockDrift >= 0 && maxClockDrift < 0.5, "clock drift %s", maxClockDrift);
     }
 
-public ReplicationOptions(
-        Duration heartbeatInterval,
-        Duration electionTimeout,
-        double maxClockDrift,
-        long maxClockErrorMillis,
-        int maxAppendEntries,
-        int maxAppendBytes,
-        int maxInflightAppends,
-        int maxInflightBytes,
-        int maxUncommittedEntries,
-        int maxUncommittedBytes,
-        int maxPendingReads,
-        int retainedEntries,
-        int snapshotChunkBytes,
-        int snapshotsAtOnce,
-        int snapshotBytesPerSecond,
-        int promotionLag,
-        Duration quiesceAfter,
-        boolean leases) {
-this(heartbeatInterval, electionTimeout, maxClockDrift, maxClockErrorMillis, maxAppendEntries, maxAppendBytes, maxInflightAppends, maxInflightBytes, maxUncommittedEntries, maxUncommittedBytes, maxPendingReads, retainedEntries, snapshotChunkBytes, snapshotsAtOnce, snapshotBytesPerSecond, promotionLag, quiesceAfter, leases, 2 << 20);
-}
+    public ReplicationOptions(
+            Duration heartbeatInterval,
+            Duration electionTimeout,
+            double maxClockDrift,
+            long maxClockErrorMillis,
+            int maxAppendEntries,
+            int maxAppendBytes,
+            int maxInflightAppends,
+            int maxInflightBytes,
+            int maxUncommittedEntries,
+            int maxUncommittedBytes,
+            int maxPendingReads,
+            int retainedEntries,
+            int snapshotChunkBytes,
+            int snapshotsAtOnce,
+            int snapshotBytesPerSecond,
+            int promotionLag,
+            Duration quiesceAfter,
+            boolean leases) {
+        this(
+                heartbeatInterval,
+                electionTimeout,
+                maxClockDrift,
+                maxClockErrorMillis,
+                maxAppendEntries,
+                maxAppendBytes,
+                maxInflightAppends,
+                maxInflightBytes,
+                maxUncommittedEntries,
+                maxUncommittedBytes,
+                maxPendingReads,
+                retainedEntries,
+                snapshotChunkBytes,
+                snapshotsAtOnce,
+                snapshotBytesPerSecond,
+                promotionLag,
+                quiesceAfter,
+                leases,
+                2 << 20);
+    }
 
-public ReplicationOptions withMaxCellRowBytes(int bytes) {
-return new ReplicationOptions(heartbeatInterval, electionTimeout, maxClockDrift, maxClockErrorMillis, maxAppendEntries, maxAppendBytes, maxInflightAppends, maxInflightBytes, maxUncommittedEntries, maxUncommittedBytes, maxPendingReads, retainedEntries, snapshotChunkBytes, snapshotsAtOnce, snapshotBytesPerSecond, promotionLag, quiesceAfter, leases, bytes);
-}
+    public ReplicationOptions withMaxCellRowBytes(int bytes) {
+        return new ReplicationOptions(
+                heartbeatInterval,
+                electionTimeout,
+                maxClockDrift,
+                maxClockErrorMillis,
+                maxAppendEntries,
+                maxAppendBytes,
+                maxInflightAppends,
+                maxInflightBytes,
+                maxUncommittedEntries,
+                maxUncommittedBytes,
+                maxPendingReads,
+                retainedEntries,
+                snapshotChunkBytes,
+                snapshotsAtOnce,
+                snapshotBytesPerSecond,
+                promotionLag,
+                quiesceAfter,
+                leases,
+                bytes);
+    }
 }

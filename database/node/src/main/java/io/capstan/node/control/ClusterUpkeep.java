@@ -106,7 +106,7 @@ final class ClusterUpkeep {
         if (writes.isPending(subject)) return;
         // When the change is done, the cluster must survive what the table's new card says.
         if (change.isResizing() && systemGroup.isGrowingFor(change.to().replicas())) return;
-        var step = new PolicyChangeStep(catalog, change, resize);
+        var step = new PolicyChangeStep(catalog, change, resize, nodes::isAlive);
         List<Mutation> mutations = step.mutations(turn.now().hybrid());
         if (!mutations.isEmpty())
             writes.write(turn, subject, step.conditions(mutations), mutations);

@@ -6,8 +6,11 @@ import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
@@ -16,11 +19,14 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The next write to the system table for a running [PolicyChange]: other members for some
 /// leaderless shards, or the next stage. A pure function of the catalog, so any node can continue.
-record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize) {
+record PolicyChangeStep(
+        Catalog catalog, PolicyChange change, ShardResize resize, Predicate<NodeId> alive) {
     /// The most rows of shards in one write; the others follow in later ones.
     private static final int MAX_SHARDS = 64;
 
@@ -51,10 +57,27 @@ record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize
                 .toList();
     }
 
+    /// Whether the change must wait for this node while it is down. A new `version_age` alone need
+    /// not: the replica of a log records itself how far it has removed versions. A leaderless one
+    /// does not, and could forget deletions that others rely on.
+    static boolean needs(Catalog catalog, PolicyChange change, NodeId node) {
+        Map<String, String> from = PolicyOptions.toOptions(change.from());
+        Map<String, String> to = PolicyOptions.toOptions(change.to());
+        from.remove("version_age");
+        to.remove("version_age");
+        if (!from.equals(to) || catalog.clusterVersion() < Feature.GC_HORIZON.since()) return true;
+        return !change.to().has(Trait.ONE_ORDER)
+                && catalog.shardsOf(change.table()).values().stream()
+                        .anyMatch(shard -> shard.replicaOn(node).isPresent());
+    }
+
     private boolean isStageComplete() {
         if (change.needsConfirmation())
             return catalog.nodes().stream()
-                    .allMatch(node -> catalog.confirmedBy(node.id()).contains(change));
+                    .allMatch(node ->
+                            catalog.confirmedBy(node.id()).contains(change)
+                                    || (!alive.test(node.id())
+                                            && !needs(catalog, change, node.id())));
         boolean trimsLater =
                 change.stage() == PolicyChange.Stage.RESIZE
                         && !change.to().has(Trait.LEADER_CHANGES_MEMBERS)

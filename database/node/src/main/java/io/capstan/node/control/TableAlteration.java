@@ -6,7 +6,6 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
@@ -96,10 +95,18 @@ record TableAlteration(
         if (last.isPresent() && last.get().to().equals(alter.to()))
             return new TableAlteration(
                     key, catalog.row(key).orElseThrow(), conditions, List.of(), Optional.empty());
+        var change =
+                new PolicyChange(
+                        table.id(),
+                        last.map(PolicyChange::number).orElse(0L) + 1,
+                        PolicyChange.Stage.PREPARE,
+                        alter.from(),
+                        alter.to(),
+                        last.map(PolicyChange::historySince).orElse(HybridTime.ZERO));
         Optional<Outcome.Refused> refusal =
                 copyRefusal(catalog, table)
                         .or(() -> tableRefusal(table, last, alter, check))
-                        .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
+                        .or(() -> nodeRefusal(catalog, change, nodes, alive))
                         .or(() -> new Placements(catalog).localQuorumRefusal(alter.to()))
                         .or(() -> new Placements(catalog).refusalToAlter(table.id(), alter.to()));
         if (catalog.copies().runningFrom(table.id()).isPresent())
@@ -107,15 +114,7 @@ record TableAlteration(
                     List.of(SystemTableRequests.unchanged(catalog, TableCopy.key(table.id()))),
                     refusal);
         if (refusal.isPresent()) return refusing(conditions, refusal);
-        Bytes value =
-                PolicyChangeCodec.INSTANCE.encode(
-                        new PolicyChange(
-                                table.id(),
-                                last.map(PolicyChange::number).orElse(0L) + 1,
-                                PolicyChange.Stage.PREPARE,
-                                alter.from(),
-                                alter.to(),
-                                last.map(PolicyChange::historySince).orElse(HybridTime.ZERO)));
+        Bytes value = PolicyChangeCodec.INSTANCE.encode(change);
         return new TableAlteration(
                 key, value, conditions, List.of(new Mutation.Put(key, value)), Optional.empty());
     }
@@ -153,16 +152,16 @@ record TableAlteration(
     }
 
     private static Optional<Outcome.Refused> nodeRefusal(
-            Catalog catalog, TablePolicy policy, int nodes, Predicate<NodeId> alive) {
+            Catalog catalog, PolicyChange change, int nodes, Predicate<NodeId> alive) {
         for (NodeEntry node : catalog.nodes())
-            if (!alive.test(node.id()))
+            if (!alive.test(node.id()) && PolicyChangeStep.needs(catalog, change, node.id()))
                 return refused(
                         ErrorCode.ALTER_REFUSED,
                         "node "
                                 + node.name()
                                 + " is not alive, and would keep the old policy; start, replace or"
                                 + " remove it, then try again");
-        return TableCreation.nodeCountRefusal(policy, nodes);
+        return TableCreation.nodeCountRefusal(change.to(), nodes);
     }
 
     @Override

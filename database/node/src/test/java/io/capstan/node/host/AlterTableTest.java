@@ -149,6 +149,25 @@ class AlterTableTest {
     }
 
     @Test
+    void theVersionAgeOfATableWithALogChangesWhileANodeIsDown() {
+        create("");
+        world.kill("n3");
+        world.run(Duration.ofSeconds(10));
+        alter("version_age=24h");
+        world.start("n3");
+        world.run(Duration.ofSeconds(10));
+        alter("commit_wait=on");
+    }
+
+    @Test
+    void theVersionAgeOfALeaderlessTableNeedsAllItsReplicas() {
+        create(QUORUM);
+        world.kill("n3");
+        world.run(Duration.ofSeconds(10));
+        assertRefused(ask("version_age=24h"), "n3 is not alive");
+    }
+
+    @Test
     void aChangeNeedsItsClusterVersion() {
         use(new TestCluster(3));
         create("");

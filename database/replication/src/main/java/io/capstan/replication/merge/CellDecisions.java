@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// replica remembers it until it expires, and after a restart accepts none that it might have
 /// accepted before.
 final class CellDecisions {
-    
 
     /// The most increments that are remembered; more are refused as overload.
     private static final int MAX_COUNTED = 1 << 18;
@@ -48,7 +47,7 @@ final class CellDecisions {
 
     private final ReplicaState<?> state;
     private final LocalLog log;
-private final CellRowSizes sizes;
+    private final CellRowSizes sizes;
 
     /// The client that has been silent longest is first.
     private final LinkedHashMap<ClientId, Counted> byClient = new LinkedHashMap<>();
@@ -62,7 +61,7 @@ private final CellRowSizes sizes;
     CellDecisions(ReplicaState<?> state, LocalLog log) {
         this.state = state;
         this.log = log;
-sizes = new CellRowSizes(state);
+        sizes = new CellRowSizes(state);
     }
 
     /// The write as it is sent; empty if the request was answered. `rowOf`: this replica's copy.
@@ -71,19 +70,22 @@ sizes = new CellRowSizes(state);
             Command.ConditionalWrite operation,
             Function<Bytes, @Nullable VersionedRow> rowOf) {
         CellWrite write = sizes.withExpiredDeleted(CellWrite.of(operation), rowOf);
-boolean counts = write.room().isEmpty() && operation.mutations().stream().anyMatch(each -> !each.context().isEmpty());
+        boolean counts =
+                write.room().isEmpty()
+                        && operation.mutations().stream()
+                                .anyMatch(each -> !each.context().isEmpty());
         Outcome.Refused refused = counts ? refusalOfIncrements(operation) : null;
         if (refused == null) refused = sizes.admit(write, rowOf);
-if (refused == null && !write.onlyAsks())
+        if (refused == null && !write.onlyAsks())
             return Optional.of(counts ? withTotals(write, operation.tag(), rowOf) : write);
         state.out.reply(request.id(), refused == null ? hasRoom() : refused);
         return Optional.empty();
     }
 
     private Outcome.Done hasRoom() {
-var nothing = new ReadPosition(new Position.SeenEvents(VectorClock.EMPTY), HybridTime.ZERO);
-return new Outcome.Done(Result.WRITTEN, state.shard(), nothing, state.now.hybrid());
-}
+        var nothing = new ReadPosition(new Position.SeenEvents(VectorClock.EMPTY), HybridTime.ZERO);
+        return new Outcome.Done(Result.WRITTEN, state.shard(), nothing, state.now.hybrid());
+    }
 
     private Outcome.@Nullable Refused refusalOfIncrements(Command.ConditionalWrite operation) {
         RequestTag tag = operation.tag();

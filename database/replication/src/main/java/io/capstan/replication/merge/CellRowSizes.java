@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the rows of a table of cells small enough for one message, at the coordinator of their writes.
+/// Keeps the rows of a table of cells small enough for one message, at the coordinator of their
+/// writes.
 ///
 /// | what counts | limit, if that of a row is 2 MiB | for |
 /// | --- | --- | --- |
@@ -28,126 +29,171 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A write that does not make its row heavier always passes.
 final class CellRowSizes {
-/// Beyond these, the oldest promise is forgotten. Its write still has the last limit's margin.
-private static final int MAX_PROMISES = 1024;
+    /// Beyond these, the oldest promise is forgotten. Its write still has the last limit's margin.
+    private static final int MAX_PROMISES = 1024;
 
-private static final Duration PROMISE_TIME = Duration.ofSeconds(15);
+    private static final Duration PROMISE_TIME = Duration.ofSeconds(15);
 
-/// The most bytes of tombstones that one write takes along; later writes take the rest.
-private static final int MAX_TOMBSTONE_BYTES = 256 << 10;
+    /// The most bytes of tombstones that one write takes along; later writes take the rest.
+    private static final int MAX_TOMBSTONE_BYTES = 256 << 10;
 
-// About what each weighs beside its content.
-private static final int CELL_BYTES = 16;
-private static final int VERSION_BYTES = 64;
+    // About what each weighs beside its content.
+    private static final int CELL_BYTES = 16;
+    private static final int VERSION_BYTES = 64;
 
-private record Promise(Bytes key, int cellsHash, int bytes, long untilNanos) {
+    private record Promise(Bytes key, int cellsHash, int bytes, long untilNanos) {}
 
-}
+    private final ReplicaState<?> state;
+    private final int maxLiveBytes;
+    private final ArrayDeque<Promise> promises = new ArrayDeque<>();
 
-private final ReplicaState<?> state;
-private final int maxLiveBytes;
-private final ArrayDeque<Promise> promises = new ArrayDeque<>();
+    CellRowSizes(ReplicaState<?> state) {
+        this.state = state;
+        maxLiveBytes = state.options.maxCellRowBytes();
+    }
 
-CellRowSizes(ReplicaState<?> state) {
-this.state = state;
-maxLiveBytes = state.options.maxCellRowBytes();
-}
+    /// Null if all rows have room. A write that only asks is then promised it.
+    Outcome.@Nullable Refused admit(
+            CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        while (!promises.isEmpty() && state.nanos() - promises.getFirst().untilNanos > 0)
+            promises.removeFirst();
+        for (Map.Entry<Bytes, Cells> each : write.rows().entrySet()) {
+            if (!write.room().isEmpty())
+                forgetPromise(each.getKey(), each.getValue().encode().hashCode());
+            Outcome.Refused refused =
+                    refusal(
+                            each.getKey(),
+                            rowOf.apply(each.getKey()),
+                            each.getValue(),
+                            write.isPromised());
+            if (refused != null) return refused;
+        }
+        if (write.onlyAsks()) write.rows().forEach(this::promise);
+        return null;
+    }
 
-/// Null if all rows have room. A write that only asks is then promised it.
-Outcome.@Nullable Refused admit(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
-while (!promises.isEmpty() && state.nanos() - promises.getFirst().untilNanos > 0) promises.removeFirst();
-for (Map.Entry<Bytes, Cells> each : write.rows().entrySet()) {
-if (!write.room().isEmpty()) forgetPromise(each.getKey(), each.getValue().encode().hashCode());
-Outcome.Refused refused = refusal(each.getKey(), rowOf.apply(each.getKey()), each.getValue(), write.isPromised());
-if (refused != null) return refused;
-}
-if (write.onlyAsks()) write.rows().forEach(this::promise);
-return null;
-}
+    private Outcome.@Nullable Refused refusal(
+            Bytes key, @Nullable VersionedRow held, Cells written, boolean isPromised) {
+        long weight = held == null ? 0 : held.weight();
+        long promised = 0;
+        for (Promise each : promises) if (each.key.equals(key)) promised += each.bytes;
+        if (weight + promised + weightOf(written) <= maxLiveBytes) return null;
+        Cells before = held == null ? Cells.NONE : CellRows.cellsOf(held);
+        Cells after = before.merge(written);
+        int liveBytes = sizeOf(after.live(nowSeconds()));
+        if (!isPromised
+                && liveBytes > sizeOf(before.live(nowSeconds()))
+                && liveBytes + VERSION_BYTES * liveVersions(held) > maxLiveBytes)
+            return full(
+                    "a row would have more than "
+                            + maxLiveBytes
+                            + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
+        int growth = sizeOf(after) - sizeOf(before);
+        long limit = isPromised ? maxLiveBytes * 27L / 16 : maxLiveBytes * 3L / 2;
+        if (growth <= 0) return null;
+        long stored =
+                held == null || weight + growth <= limit
+                        ? weight + growth
+                        : weightAfter(held, written, after);
+        if (stored > limit)
+            return full(
+                    "a row would have more than "
+                            + limit
+                            + " bytes with its recent deletions; wait until those are purged, or delete the whole collection or partition");
+        return isPromised || stored + promised <= limit
+                ? null
+                : new Outcome.Refused(
+                        ErrorCode.OVERLOADED,
+                        "other batches are about to fill the row; retry later");
+    }
 
-private Outcome.@Nullable Refused refusal(Bytes key, @Nullable VersionedRow held, Cells written, boolean isPromised) {
-long weight = held == null ? 0 : held.weight();
-long promised = 0;
-for (Promise each : promises) if (each.key.equals(key)) promised += each.bytes;
-if (weight + promised + weightOf(written) <= maxLiveBytes) return null;
-Cells before = held == null ? Cells.NONE : CellRows.cellsOf(held);
-Cells after = before.merge(written);
-int liveBytes = sizeOf(after.live(nowSeconds()));
-if (!isPromised && liveBytes > sizeOf(before.live(nowSeconds())) && liveBytes + VERSION_BYTES * liveVersions(held) > maxLiveBytes)
-return full("a row would have more than " + maxLiveBytes + " bytes with this write; delete or replace some of its columns, or spread the data over more rows");
-int growth = sizeOf(after) - sizeOf(before);
-long limit = isPromised ? maxLiveBytes * 27L / 16 : maxLiveBytes * 3L / 2;
-if (growth <= 0) return null;
-long stored = held == null || weight + growth <= limit ? weight + growth : weightAfter(held, written, after);
-if (stored > limit)
-return full("a row would have more than " + limit + " bytes with its recent deletions; wait until those are purged, or delete the whole collection or partition");
-return isPromised || stored + promised <= limit ? null : new Outcome.Refused(ErrorCode.OVERLOADED, "other batches are about to fill the row; retry later");
-}
+    /// Without the versions of which no cell remains.
+    private static long weightAfter(VersionedRow held, Cells written, Cells after) {
+        long weight = weightOf(written);
+        for (RowVersion version : held.versions()) {
+            List<Cell> kept =
+                    Cells.decode(version.value().orElseThrow()).all().stream()
+                            .filter(after::contains)
+                            .toList();
+            if (!kept.isEmpty()) weight += VERSION_BYTES + sizeOf(Cells.of(kept));
+        }
+        return weight;
+    }
 
-/// Without the versions of which no cell remains.
-private static long weightAfter(VersionedRow held, Cells written, Cells after) {
-long weight = weightOf(written);
-for (RowVersion version : held.versions()) {
-List<Cell> kept = Cells.decode(version.value().orElseThrow()).all().stream().filter(after::contains).toList();
-if (!kept.isEmpty()) weight += VERSION_BYTES + sizeOf(Cells.of(kept));
-}
-return weight;
-}
+    private long liveVersions(@Nullable VersionedRow held) {
+        return held == null
+                ? 0
+                : held.versions().stream()
+                        .map(RowVersion::expiry)
+                        .filter(expiry ->
+                                expiry.equals(HybridTime.ZERO)
+                                        || expiry.isAfter(state.now.hybrid()))
+                        .count();
+    }
 
-private long liveVersions(@Nullable VersionedRow held) {
-return held == null ? 0 : held.versions().stream().map(RowVersion::expiry).filter(expiry -> expiry.equals(HybridTime.ZERO) || expiry.isAfter(state.now.hybrid())).count();
-}
+    /// The write with a tombstone for each expired value of its overweight rows. That has the
+    /// value's timestamp, so it hides nothing else, and frees the space at once.
+    CellWrite withExpiredDeleted(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
+        Map<Bytes, Cells> rows = new LinkedHashMap<>(write.rows());
+        rows.replaceAll((key, cells) -> {
+            VersionedRow held = rowOf.apply(key);
+            return held == null || held.weight() + weightOf(cells) <= maxLiveBytes
+                    ? cells
+                    : cells.merge(tombstones(CellRows.cellsOf(held), cells));
+        });
+        return new CellWrite(rows, write.room());
+    }
 
-/// The write with a tombstone for each expired value of its overweight rows. That has the value's timestamp, so it hides nothing else, and frees the space at once.
-CellWrite withExpiredDeleted(CellWrite write, Function<Bytes, @Nullable VersionedRow> rowOf) {
-Map<Bytes, Cells> rows = new LinkedHashMap<>(write.rows());
-rows.replaceAll((key, cells) -> {
-VersionedRow held = rowOf.apply(key);
-return held == null || held.weight() + weightOf(cells) <= maxLiveBytes ? cells : cells.merge(tombstones(CellRows.cellsOf(held), cells));
-});
-return new CellWrite(rows, write.room());
-}
+    /// They are purged with the rest of their write. If that stays, they must be far lighter than
+    /// the values.
+    private Cells tombstones(Cells held, Cells written) {
+        boolean stays = !written.live(Long.MAX_VALUE).isEmpty();
+        List<Cell> tombstones = new ArrayList<>();
+        int bytes = 0;
+        for (Cell cell : held.all()) {
+            int size = CELL_BYTES + cell.element().length();
+            boolean saves =
+                    stays
+                            ? cell.value().length() >= 16 * size
+                            : cell.value().length() + VERSION_BYTES >= 2 * size;
+            if (!cell.expires() || cell.isLive(nowSeconds()) || !saves) continue;
+            bytes += size;
+            if (bytes > MAX_TOMBSTONE_BYTES) break;
+            tombstones.add(Cell.tombstone(cell.column(), cell.element(), cell.timestamp()));
+        }
+        return Cells.of(tombstones);
+    }
 
-/// They are purged with the rest of their write. If that stays, they must be far lighter than the values.
-private Cells tombstones(Cells held, Cells written) {
-boolean stays = !written.live(Long.MAX_VALUE).isEmpty();
-List<Cell> tombstones = new ArrayList<>();
-int bytes = 0;
-for (Cell cell : held.all()) {
-int size = CELL_BYTES + cell.element().length();
-boolean saves = stays ? cell.value().length() >= 16 * size : cell.value().length() + VERSION_BYTES >= 2 * size;
-if (!cell.expires() || cell.isLive(nowSeconds()) || !saves) continue;
-bytes += size;
-if (bytes > MAX_TOMBSTONE_BYTES) break;
-tombstones.add(Cell.tombstone(cell.column(), cell.element(), cell.timestamp()));
-}
-return Cells.of(tombstones);
-}
+    private void promise(Bytes key, Cells cells) {
+        promises.add(
+                new Promise(
+                        key.compact(),
+                        cells.encode().hashCode(),
+                        VERSION_BYTES + sizeOf(cells),
+                        state.nanos() + PROMISE_TIME.toNanos()));
+        if (promises.size() > MAX_PROMISES) promises.removeFirst();
+    }
 
-private void promise(Bytes key, Cells cells) {
-promises.add(new Promise(key.compact(), cells.encode().hashCode(), VERSION_BYTES + sizeOf(cells), state.nanos() + PROMISE_TIME.toNanos()));
-if (promises.size() > MAX_PROMISES) promises.removeFirst();
-}
+    private void forgetPromise(Bytes key, int cellsHash) {
+        promises.removeIf(each -> each.cellsHash == cellsHash && each.key.equals(key));
+    }
 
-private void forgetPromise(Bytes key, int cellsHash) {
-promises.removeIf(each -> each.cellsHash == cellsHash && each.key.equals(key));
-}
+    private static int weightOf(Cells written) {
+        int bytes = VERSION_BYTES;
+        for (Cell cell : written.all())
+            bytes += CELL_BYTES + cell.element().length() + cell.value().length();
+        return bytes;
+    }
 
-private static int weightOf(Cells written) {
-int bytes = VERSION_BYTES;
-for (Cell cell : written.all()) bytes += CELL_BYTES + cell.element().length() + cell.value().length();
-return bytes;
-}
+    private static int sizeOf(Cells cells) {
+        return cells.encode().length();
+    }
 
-private static int sizeOf(Cells cells) {
-return cells.encode().length();
-}
+    private long nowSeconds() {
+        return state.now.wall().millis() / 1000;
+    }
 
-private long nowSeconds() {
-return state.now.wall().millis() / 1000;
-}
-
-private static Outcome.Refused full(String why) {
-return new Outcome.Refused(ErrorCode.VALUE_FULL, why);
-}
+    private static Outcome.Refused full(String why) {
+        return new Outcome.Refused(ErrorCode.VALUE_FULL, why);
+    }
 }

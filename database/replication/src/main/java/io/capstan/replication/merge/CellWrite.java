@@ -19,30 +19,31 @@ import java.util.Map;
 /// A client's write to a table with `conflict=cells`, checked and decoded. Only its own cells
 /// travel to the replicas. `room` is the context of [RowRoom] that all its puts have, or empty.
 public record CellWrite(Map<Bytes, Cells> rows, Bytes room) {
-    
 
     /// Throws [MalformedDataException] if the operation is not made of valid cells.
     public static CellWrite of(Command.ConditionalWrite operation) {
         Map<Bytes, Cells> rows = new LinkedHashMap<>();
         Bytes room = Bytes.EMPTY;
-for (Mutation each : operation.mutations()) {
-if (rows.isEmpty()) room = roomOf(each);
-if (!room.equals(roomOf(each))) throw new MalformedDataException("only some of the puts ask for room, or were promised it");
-rows.merge(each.key(), cellsOf(each), Cells::merge);
-}
-return new CellWrite(rows, room);
-}
+        for (Mutation each : operation.mutations()) {
+            if (rows.isEmpty()) room = roomOf(each);
+            if (!room.equals(roomOf(each)))
+                throw new MalformedDataException(
+                        "only some of the puts ask for room, or were promised it");
+            rows.merge(each.key(), cellsOf(each), Cells::merge);
+        }
+        return new CellWrite(rows, room);
+    }
 
-private static Bytes roomOf(Mutation put) {
-return RowRoom.isContext(put.context()) ? put.context() : Bytes.EMPTY;
-}
+    private static Bytes roomOf(Mutation put) {
+        return RowRoom.isContext(put.context()) ? put.context() : Bytes.EMPTY;
+    }
 
-boolean onlyAsks() {
-return room.equals(RowRoom.ASKING);
-}
+    boolean onlyAsks() {
+        return room.equals(RowRoom.ASKING);
+    }
 
-boolean isPromised() {
-return room.equals(RowRoom.PROMISED);
+    boolean isPromised() {
+        return room.equals(RowRoom.PROMISED);
     }
 
     private static Cells cellsOf(Mutation write) {
@@ -62,10 +63,8 @@ return room.equals(RowRoom.PROMISED);
     /// grow without end by such writes.
     public boolean needsRows() {
         for (Cells cells : rows.values()) if (RowRoom.mayGrow(cells)) return true;
-return onlyAsks();
+        return onlyAsks();
     }
-
-    
 
     public List<VersionedRow> toRows(MutationHeader header) {
         List<VersionedRow> versions = new ArrayList<>(rows.size());

@@ -52,7 +52,7 @@ public final class SchemaFollower {
     private boolean announcing;
     private boolean stopped;
     private boolean awaitsTable;
-private boolean distrustsIndexes;
+    private boolean distrustsIndexes;
 
     /// Counts the snapshots, so that an answer that another has overtaken is not taken for a newer
     /// one.
@@ -107,14 +107,14 @@ private boolean distrustsIndexes;
     }
 
     boolean distrustsIndexes() {
-return distrustsIndexes;
-}
+        return distrustsIndexes;
+    }
 
-Bytes restoreMark() {
-return snapshot.mark(RestoreMark.KEY);
-}
+    Bytes restoreMark() {
+        return snapshot.mark(RestoreMark.KEY);
+    }
 
-Bytes stamp() {
+    Bytes stamp() {
         return snapshot.stamp();
     }
 
@@ -207,17 +207,27 @@ Bytes stamp() {
 
     private void install(SchemaRows.Snapshot next) {
         Bytes recovery = node.view().lastRecovery();
-boolean distrusts = !next.mark(RestoreMark.KEY).isEmpty() || (!awaitsTable && !recovery.isEmpty() && !recovery.equals(next.mark(SchemaRows.RECOVERY)));
-boolean isSameTrust = distrusts == distrustsIndexes;
-boolean hasKeyspaces = !next.stamp().equals(snapshot.stamp()) || !next.keyspaces().isEmpty();
-distrustsIndexes = distrusts;
-if (hasKeyspaces || !isSameTrust) {
-SortedMap<Bytes, Bytes> rows = hasKeyspaces ? next.keyspaces() : encoded;
-var keyspaces = new TreeMap<>(builtIn);
-rows.forEach((name, stored) -> keyspaces.put(name.utf8(), isSameTrust && Objects.equals(stored, encoded.get(name)) ? schema.require(name.utf8()) : decode(stored)));
-encoded = rows;
-schema = new Schema(next.stamp().longAt(0), keyspaces);
-}
+        boolean distrusts =
+                !next.mark(RestoreMark.KEY).isEmpty()
+                        || (!awaitsTable
+                                && !recovery.isEmpty()
+                                && !recovery.equals(next.mark(SchemaRows.RECOVERY)));
+        boolean isSameTrust = distrusts == distrustsIndexes;
+        boolean hasKeyspaces =
+                !next.stamp().equals(snapshot.stamp()) || !next.keyspaces().isEmpty();
+        distrustsIndexes = distrusts;
+        if (hasKeyspaces || !isSameTrust) {
+            SortedMap<Bytes, Bytes> rows = hasKeyspaces ? next.keyspaces() : encoded;
+            var keyspaces = new TreeMap<>(builtIn);
+            rows.forEach((name, stored) ->
+                    keyspaces.put(
+                            name.utf8(),
+                            isSameTrust && Objects.equals(stored, encoded.get(name))
+                                    ? schema.require(name.utf8())
+                                    : decode(stored)));
+            encoded = rows;
+            schema = new Schema(next.stamp().longAt(0), keyspaces);
+        }
         snapshot = next;
         generation++;
         announce();
@@ -225,11 +235,13 @@ schema = new Schema(next.stamp().longAt(0), keyspaces);
     }
 
     private Keyspace decode(Bytes stored) {
-Keyspace keyspace = KeyspaceCodec.decode(stored);
-return distrustsIndexes ? keyspace.withEachIndex(index -> index.unbuilt(index.id())) : keyspace;
-}
+        Keyspace keyspace = KeyspaceCodec.decode(stored);
+        return distrustsIndexes
+                ? keyspace.withEachIndex(index -> index.unbuilt(index.id()))
+                : keyspace;
+    }
 
-private void announce() {
+    private void announce() {
         long version = schema.version();
         if (announcing
                 || awaitsTable

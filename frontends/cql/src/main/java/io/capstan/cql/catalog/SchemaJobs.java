@@ -61,8 +61,8 @@ public final class SchemaJobs {
         var first = writer.gateways().filter(ClusterNode::isAlive).findFirst();
         if (first.isPresent() && !first.get().id().equals(node.view().self())) return;
         // Until a restore has ended, the schema does not describe the tables.
-if (follower.restoreMark().equals(RestoreMark.BEGUN)) return;
-replicas.correct(this::look);
+        if (follower.restoreMark().equals(RestoreMark.BEGUN)) return;
+        replicas.correct(this::look);
         for (String table : follower.unclaimed())
             if (awaitingClaim.add(table))
                 node.loop().schedule(CLAIM_WAIT, () -> discardIfUnclaimed(table));
@@ -71,11 +71,12 @@ replicas.correct(this::look);
         // A node that does not know the index would write rows without entries, even a dead one
         // that returns.
         if (building || !isSchemaOfAllNodes()) return;
-if (follower.distrustsIndexes()) {
-building = true;
-new IndexRenewal(node, follower, writer).run(succeeded -> lookAgain(succeeded, () -> building = false));
-return;
-}
+        if (follower.distrustsIndexes()) {
+            building = true;
+            new IndexRenewal(node, follower, writer)
+                    .run(succeeded -> lookAgain(succeeded, () -> building = false));
+            return;
+        }
         for (Keyspace keyspace : follower.schema().keyspaces().values()) {
             for (Table table : keyspace.tables().values()) {
                 for (Index index : table.indexes())
@@ -85,11 +86,12 @@ return;
     }
 
     /// A restore sets the version back, so a higher one proves nothing.
-private boolean isSchemaOfAllNodes() {
-return writer.gateways().allMatch(each -> follower.announcedBy(each.id()) == follower.schema().version());
-}
+    private boolean isSchemaOfAllNodes() {
+        return writer.gateways()
+                .allMatch(each -> follower.announcedBy(each.id()) == follower.schema().version());
+    }
 
-private void discardIfUnclaimed(String table) {
+    private void discardIfUnclaimed(String table) {
         if (!follower.unclaimed().contains(table)) {
             awaitingClaim.remove(table);
             return;

@@ -23,9 +23,9 @@ public final class SchemaRows {
     private static final Bytes GARBAGE = Bytes.utf8("g");
 
     /// The last recovery after which the indexes were renewed. It lies beside the [RestoreMark].
-static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
+    static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
 
-/// Precedes the name in the row of garbage whose table a change may still come to use.
+    /// Precedes the name in the row of garbage whose table a change may still come to use.
     static final String UNCLAIMED = "+";
 
     /// The stamp of a schema that nobody has changed yet.
@@ -40,11 +40,11 @@ static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
             SortedMap<Bytes, Bytes> garbage,
             SortedMap<Bytes, Bytes> keyspaces) {
         /// Empty if there is no such row among those of the nodes.
-Bytes mark(Bytes key) {
-return nodes.getOrDefault(key.slice(NODE.length(), key.length()), Bytes.EMPTY);
-}
+        Bytes mark(Bytes key) {
+            return nodes.getOrDefault(key.slice(NODE.length(), key.length()), Bytes.EMPTY);
+        }
 
-static Snapshot decode(Bytes output) {
+        static Snapshot decode(Bytes output) {
             var in = new BodyReader(output, ErrorKind.SERVER, "stored schema");
             Bytes stamp = in.raw(FIRST_STAMP.length());
             SortedMap<Bytes, Bytes> nodes = readRows(in);
@@ -90,7 +90,7 @@ static Snapshot decode(Bytes output) {
         writeRows(out, rows, GARBAGE);
         if (out.toBytes().equals(knownSummary)) return Bytes.EMPTY;
         // A restore may write the stamp before the keyspaces.
-if (knownSummary.startsWith(stamp) && rows.value(RestoreMark.KEY).isEmpty()) out.int8(0);
+        if (knownSummary.startsWith(stamp) && rows.value(RestoreMark.KEY).isEmpty()) out.int8(0);
         else writeRows(out, rows, KEYSPACE);
         return out.toBytes();
     }

@@ -23,10 +23,10 @@ public record Index(
     }
 
     public Index unbuilt(Bytes storageId) {
-return new Index(storageId, name, column, part, attachedAs, false);
-}
+        return new Index(storageId, name, column, part, attachedAs, false);
+    }
 
-public boolean attached() {
+    public boolean attached() {
         return !attachedAs.isEmpty();
     }
 

@@ -39,12 +39,13 @@ public record Keyspace(
     }
 
     public Keyspace withEachIndex(UnaryOperator<Index> change) {
-var changed = new TreeMap<>(tables);
-changed.replaceAll((_, table) -> table.withIndexes(table.indexes().stream().map(change).toList()));
-return new Keyspace(name, replication, durableWrites, types, changed);
-}
+        var changed = new TreeMap<>(tables);
+        changed.replaceAll(
+                (_, table) -> table.withIndexes(table.indexes().stream().map(change).toList()));
+        return new Keyspace(name, replication, durableWrites, types, changed);
+    }
 
-public Keyspace withoutTable(String table) {
+    public Keyspace withoutTable(String table) {
         return new Keyspace(name, replication, durableWrites, types, changed(tables, table, null));
     }
 

@@ -23,29 +23,65 @@ record BatchLog(TableRequests requests) {
     static final String TABLE = "cql-batches";
     static final DeclaredReplicas REPLICATION = DeclaredReplicas.of(3);
 
-    /// A timeout names `step`. Drivers repeat a batch after `BATCH_LOG`, so only one that the client has asked to log may say that.
-void write(List<RowWrite> writes, Level level, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-var writer = new RowWriter(requests);
-BiConsumer<TableEntry, Bytes> apply = (log, key) -> writer.write(writer.promised(writes), level, step, written -> {
-if (written instanceof StoreOutcome.Done) delete(log, key);
-done.accept(written instanceof StoreOutcome.Done ? written : RowWriter.uncertain(written, level, step));
-});
-withRecord(writes, record -> writer.askForRoom(writes, level, () -> store(record, level, step, apply, done), done), done);
-}
+    /// A timeout names `step`. Drivers repeat a batch after `BATCH_LOG`, so only one that the
+    /// client has asked to log may say that.
+    void write(
+            List<RowWrite> writes,
+            Level level,
+            StoreOutcome.Step step,
+            Consumer<StoreOutcome> done) {
+        var writer = new RowWriter(requests);
+        BiConsumer<TableEntry, Bytes> apply =
+                (log, key) ->
+                        writer.write(
+                                writer.promised(writes),
+                                level,
+                                step,
+                                written -> {
+                                    if (written instanceof StoreOutcome.Done) delete(log, key);
+                                    done.accept(
+                                            written instanceof StoreOutcome.Done
+                                                    ? written
+                                                    : RowWriter.uncertain(written, level, step));
+                                });
+        withRecord(
+                writes,
+                record ->
+                        writer.askForRoom(
+                                writes, level, () -> store(record, level, step, apply, done), done),
+                done);
+    }
 
-/// Leaves the writes to [Replay]. No replica can be asked for room.
-void postpone(List<RowWrite> writes, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
-withRecord(writes, record -> store(record, Level.ANY, step, (_, _) -> done.accept(StoreOutcome.DONE), done), done);
-}
+    /// Leaves the writes to [Replay]. No replica can be asked for room.
+    void postpone(List<RowWrite> writes, StoreOutcome.Step step, Consumer<StoreOutcome> done) {
+        withRecord(
+                writes,
+                record ->
+                        store(
+                                record,
+                                Level.ANY,
+                                step,
+                                (_, _) -> done.accept(StoreOutcome.DONE),
+                                done),
+                done);
+    }
 
-private void withRecord(List<RowWrite> writes, Consumer<Bytes> then, Consumer<StoreOutcome> failed) {
-Bytes record = new RowWrite.Stored(requests.node().loop().wallMillis(), writes).encode();
-        if (record.length() > requests.maxRecordBytes()) failed.accept(new StoreOutcome.Invalid("Batch too large"));
-else then.accept(record);
-}
+    private void withRecord(
+            List<RowWrite> writes, Consumer<Bytes> then, Consumer<StoreOutcome> failed) {
+        Bytes record = new RowWrite.Stored(requests.node().loop().wallMillis(), writes).encode();
+        if (record.length() > requests.maxRecordBytes())
+            failed.accept(new StoreOutcome.Invalid("Batch too large"));
+        else then.accept(record);
+    }
 
-private void store(Bytes record, Level level, StoreOutcome.Step step, BiConsumer<TableEntry, Bytes> stored, Consumer<StoreOutcome> failed) {
-StoreOutcome.Step named = step == StoreOutcome.Step.BATCH ? StoreOutcome.Step.BATCH_LOG : step;
+    private void store(
+            Bytes record,
+            Level level,
+            StoreOutcome.Step step,
+            BiConsumer<TableEntry, Bytes> stored,
+            Consumer<StoreOutcome> failed) {
+        StoreOutcome.Step named =
+                step == StoreOutcome.Step.BATCH ? StoreOutcome.Step.BATCH_LOG : step;
         withLog(
                 log -> {
                     Bytes key = newKey(log);
@@ -63,9 +99,7 @@ StoreOutcome.Step named = step == StoreOutcome.Step.BATCH ? StoreOutcome.Step.BA
                             failure ->
                                     failed.accept(
                                             failure instanceof StoreOutcome.Timeout
-                                                    ? RowWriter.uncertain(
-                                                            failure,
-                                                            level, named)
+                                                    ? RowWriter.uncertain(failure, level, named)
                                                     : failure));
                 },
                 failed);
@@ -106,19 +140,15 @@ StoreOutcome.Step named = step == StoreOutcome.Step.BATCH ? StoreOutcome.Step.BA
 
     /// If that fails, the batch is written once more, which changes nothing.
     void delete(TableEntry log, Bytes key) {
-change(log, key, Requests.delete(key));
-}
+        change(log, key, Requests.delete(key));
+    }
 
-/// Keeps only the writes that still wait.
-void reduce(TableEntry log, Bytes key, RowWrite.Stored rest) {
-change(log, key, Requests.put(key, rest.encode()));
-}
+    /// Keeps only the writes that still wait.
+    void reduce(TableEntry log, Bytes key, RowWrite.Stored rest) {
+        change(log, key, Requests.put(key, rest.encode()));
+    }
 
-private void change(TableEntry log, Bytes key, Operation change) {
-requests.submit(log, key, change,
-                Level.ONE,
-                StoreOutcome.Step.BATCH_LOG,
-                _ -> {},
-                _ -> {});
+    private void change(TableEntry log, Bytes key, Operation change) {
+        requests.submit(log, key, change, Level.ONE, StoreOutcome.Step.BATCH_LOG, _ -> {}, _ -> {});
     }
 }

@@ -19,12 +19,14 @@ public final class ClusterRowStore implements RowStore {
     private final SerialQueues serialQueues;
 
     public ClusterRowStore(GatewayNode node) {
-this(node, RequestLimits.MAX_VALUE_BYTES);
-}
+        this(node, RequestLimits.MAX_VALUE_BYTES);
+    }
 
-/// `maxRecordBytes`: a larger logged batch or conditional write is refused.
-public ClusterRowStore(GatewayNode node, int maxRecordBytes) {
-        requests = new TableRequests(node, node.cluster(), new LiveReplicas(node.view()), maxRecordBytes);
+    /// `maxRecordBytes`: a larger logged batch or conditional write is refused.
+    public ClusterRowStore(GatewayNode node, int maxRecordBytes) {
+        requests =
+                new TableRequests(
+                        node, node.cluster(), new LiveReplicas(node.view()), maxRecordBytes);
         serialQueues = new SerialQueues(requests);
     }
 
@@ -42,7 +44,8 @@ public ClusterRowStore(GatewayNode node, int maxRecordBytes) {
     }
 
     private TableRequests through(Cluster cluster) {
-        return new TableRequests(requests.node(), cluster, requests.replicas(), requests.maxRecordBytes());
+        return new TableRequests(
+                requests.node(), cluster, requests.replicas(), requests.maxRecordBytes());
     }
 
     @Override
@@ -85,11 +88,15 @@ public ClusterRowStore(GatewayNode node, int maxRecordBytes) {
         if (refusal == null) refusal = writer.shortage(writes, level);
         // A partition's update that is too large for one request stays atomic through the log.
         boolean needsLog = !counts && (parts > updates.size() || (logged && parts > 1));
-        StoreOutcome.Step step = updates.size() <= 1 ? StoreOutcome.Step.SIMPLE : logged ? StoreOutcome.Step.BATCH : StoreOutcome.Step.UNLOGGED_BATCH;
-if (refusal instanceof StoreOutcome.Unavailable && level == Level.ANY && !counts) new BatchLog(requests).postpone(writes, step, done);
-else if (refusal != null) done.accept(refusal);
-else if (needsLog) new BatchLog(requests).write(writes, level, step, done);
-else writer.write(writes, level, counts ? StoreOutcome.Step.COUNTER : step, done);
+        StoreOutcome.Step step =
+                updates.size() <= 1
+                        ? StoreOutcome.Step.SIMPLE
+                        : logged ? StoreOutcome.Step.BATCH : StoreOutcome.Step.UNLOGGED_BATCH;
+        if (refusal instanceof StoreOutcome.Unavailable && level == Level.ANY && !counts)
+            new BatchLog(requests).postpone(writes, step, done);
+        else if (refusal != null) done.accept(refusal);
+        else if (needsLog) new BatchLog(requests).write(writes, level, step, done);
+        else writer.write(writes, level, counts ? StoreOutcome.Step.COUNTER : step, done);
     }
 
     @Override

@@ -75,7 +75,7 @@ final class Replay {
             then.run();
             return;
         }
-        
+
         requests.read(
                 log,
                 row.key(),
@@ -84,38 +84,54 @@ final class Replay {
                 found -> {
                     if (found.rows().isEmpty()) then.run();
                     else completeBatch(log, found.rows().getFirst(), then);
-}, _ -> then.run());
-}
+                },
+                _ -> then.run());
+    }
 
-private void completeBatch(TableEntry log, Row row, Runnable then) {
-RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
-if (batch == null) {
-then.run();
-return;
-}
-new RowWriter(requests).complete(batch.writes(), Level.QUORUM, outcome -> {
-if (outcome instanceof StoreOutcome.Done) new BatchLog(requests).delete(log, row.key());
-if (outcome instanceof StoreOutcome.Invalid) completeRowByRow(log, row.key(), batch, then);
-else then.run();
-});
-}
+    private void completeBatch(TableEntry log, Row row, Runnable then) {
+        RowWrite.Stored batch = RowWrite.Stored.decode(row.value());
+        if (batch == null) {
+            then.run();
+            return;
+        }
+        new RowWriter(requests)
+                .complete(
+                        batch.writes(),
+                        Level.QUORUM,
+                        outcome -> {
+                            if (outcome instanceof StoreOutcome.Done)
+                                new BatchLog(requests).delete(log, row.key());
+                            if (outcome instanceof StoreOutcome.Invalid)
+                                completeRowByRow(log, row.key(), batch, then);
+                            else then.run();
+                        });
+    }
 
-/// A full row keeps its write in the log until it has room. The others leave the log, or they would come back after a later deletion is forgotten. Entries of indexes precede their rows.
-private void completeRowByRow(TableEntry log, Bytes key, RowWrite.Stored batch, Runnable then) {
-List<RowWrite> all = batch.writes().stream().flatMap(RowWrite::rowByRow).toList();
-List<RowWrite> waiting = new ArrayList<>();
-inTurn(all.iterator(), (write, next) -> {
-Runnable keep = () -> {
-waiting.add(write);
-next.run();
-};
-if (waiting.stream().anyMatch(each -> each.role() == RowWrite.Role.INDEX_ENTRIES)) keep.run();
-else complete(List.of(write), next, keep);
-}, () -> {
-if (waiting.size() < all.size()) new BatchLog(requests).reduce(log, key, new RowWrite.Stored(batch.time(), waiting));
-then.run();
-});
-}
+    /// A full row keeps its write in the log until it has room. The others leave the log, or they
+    /// would come back after a later deletion is forgotten. Entries of indexes precede their rows.
+    private void completeRowByRow(TableEntry log, Bytes key, RowWrite.Stored batch, Runnable then) {
+        List<RowWrite> all = batch.writes().stream().flatMap(RowWrite::rowByRow).toList();
+        List<RowWrite> waiting = new ArrayList<>();
+        inTurn(
+                all.iterator(),
+                (write, next) -> {
+                    Runnable keep =
+                            () -> {
+                                waiting.add(write);
+                                next.run();
+                            };
+                    if (waiting.stream()
+                            .anyMatch(each -> each.role() == RowWrite.Role.INDEX_ENTRIES))
+                        keep.run();
+                    else complete(List.of(write), next, keep);
+                },
+                () -> {
+                    if (waiting.size() < all.size())
+                        new BatchLog(requests)
+                                .reduce(log, key, new RowWrite.Stored(batch.time(), waiting));
+                    then.run();
+                });
+    }
 
     /// The table of registers is younger than its table, so a catalog that has only it is not late.
     /// But a restore drops a table and creates it again, so it must be missing in two rounds.

@@ -35,18 +35,23 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
     }
 
     boolean mayFillARow() {
-return rows.stream().anyMatch(row -> RowRoom.mayGrow(Cells.decode(row.value())));
-}
+        return rows.stream().anyMatch(row -> RowRoom.mayGrow(Cells.decode(row.value())));
+    }
 
-RowWrite withContext(Bytes context) {
-return new RowWrite(table, role, rows.stream().map(row -> new Mutation.Put(row.key(), row.value(), context)).toList());
-}
+    RowWrite withContext(Bytes context) {
+        return new RowWrite(
+                table,
+                role,
+                rows.stream()
+                        .map(row -> new Mutation.Put(row.key(), row.value(), context))
+                        .toList());
+    }
 
-Stream<RowWrite> rowByRow() {
-return rows.stream().map(row -> new RowWrite(table, role, List.of(row)));
-}
+    Stream<RowWrite> rowByRow() {
+        return rows.stream().map(row -> new RowWrite(table, role, List.of(row)));
+    }
 
-/// The writes of the updates and of their indexes.
+    /// The writes of the updates and of their indexes.
     static List<RowWrite> of(List<PartitionUpdate> updates) {
         List<RowWrite> writes = new ArrayList<>(updates.size());
         for (PartitionUpdate update : updates) {

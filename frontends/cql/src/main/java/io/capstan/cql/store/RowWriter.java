@@ -45,29 +45,49 @@ record RowWriter(TableRequests requests) {
         else writeAll(writes, level, step, false, done);
     }
 
-    /// Asks whether the rows have room, before a batch or register stores the writes. It writes nothing.
-void askForRoom(List<RowWrite> writes, Level level, Runnable granted, Consumer<StoreOutcome> refused) {
-List<RowWrite> asking = hasPromises() ? writes.stream().filter(RowWrite::mayFillARow).map(write -> write.withContext(RowRoom.ASKING)).toList() : List.of();
-new Parts(asking, level, StoreOutcome.Step.READ, false, outcome -> {
-if (outcome instanceof StoreOutcome.Done) granted.run();
-else if (outcome instanceof StoreOutcome.Timeout silence) refused.accept(new StoreOutcome.Unavailable(level, silence.required(), silence.received()));
-else refused.accept(outcome);
-}).start();
-}
+    /// Asks whether the rows have room, before a batch or register stores the writes. It writes
+    /// nothing.
+    void askForRoom(
+            List<RowWrite> writes, Level level, Runnable granted, Consumer<StoreOutcome> refused) {
+        List<RowWrite> asking =
+                hasPromises()
+                        ? writes.stream()
+                                .filter(RowWrite::mayFillARow)
+                                .map(write -> write.withContext(RowRoom.ASKING))
+                                .toList()
+                        : List.of();
+        new Parts(
+                        asking,
+                        level,
+                        StoreOutcome.Step.READ,
+                        false,
+                        outcome -> {
+                            if (outcome instanceof StoreOutcome.Done) granted.run();
+                            else if (outcome instanceof StoreOutcome.Timeout silence)
+                                refused.accept(
+                                        new StoreOutcome.Unavailable(
+                                                level, silence.required(), silence.received()));
+                            else refused.accept(outcome);
+                        })
+                .start();
+    }
 
-/// The writes as they are sent once they are stored.
-List<RowWrite> promised(List<RowWrite> writes) {
-return hasPromises() ? writes.stream().map(write -> write.withContext(RowRoom.PROMISED)).toList() : writes;
-}
+    /// The writes as they are sent once they are stored.
+    List<RowWrite> promised(List<RowWrite> writes) {
+        return hasPromises()
+                ? writes.stream().map(write -> write.withContext(RowRoom.PROMISED)).toList()
+                : writes;
+    }
 
-private boolean hasPromises() {
-return requests.node().view().allows(Feature.PROMISED_CELLS);
-}
+    private boolean hasPromises() {
+        return requests.node().view().allows(Feature.PROMISED_CELLS);
+    }
 
-/// Writes what a batch or a register has stored, except to dropped tables. The outcome is `Invalid` while a row has no room even so.
-void complete(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
-writeAll(promised(writes), level, StoreOutcome.Step.SIMPLE, true, done);
-}
+    /// Writes what a batch or a register has stored, except to dropped tables. The outcome is
+    /// `Invalid` while a row has no room even so.
+    void complete(List<RowWrite> writes, Level level, Consumer<StoreOutcome> done) {
+        writeAll(promised(writes), level, StoreOutcome.Step.SIMPLE, true, done);
+    }
 
     private void writeAll(
             List<RowWrite> writes,
@@ -208,7 +228,11 @@ writeAll(promised(writes), level, StoreOutcome.Step.SIMPLE, true, done);
 
         private void ended(RowWrite write, StoreOutcome outcome) {
             inFlight--;
-            mayHaveWritten |= step != StoreOutcome.Step.READ && !completes && (outcome instanceof StoreOutcome.Done || outcome instanceof StoreOutcome.Timeout);
+            mayHaveWritten |=
+                    step != StoreOutcome.Step.READ
+                            && !completes
+                            && (outcome instanceof StoreOutcome.Done
+                                    || outcome instanceof StoreOutcome.Timeout);
             boolean isPassedOver =
                     outcome instanceof StoreOutcome.TableMissing
                             && (completes || write.role() == RowWrite.Role.INDEX_ENTRIES);

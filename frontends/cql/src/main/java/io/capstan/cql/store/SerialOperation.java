@@ -157,17 +157,22 @@ final class SerialOperation {
         Bytes value = write.encode();
         StoreOutcome refusal =
                 value.length() > requests.maxRecordBytes()
-                        ? RowWrite.tooLong(
-                                "Conditional update", value, requests.maxRecordBytes())
+                        ? RowWrite.tooLong("Conditional update", value, requests.maxRecordBytes())
                         : RowWrite.refusal(write.writes());
         if (refusal == null)
             refusal = new RowWriter(requests).shortage(write.writes(), levels.commit);
         if (refusal != null) finish(refusal);
-else new RowWriter(requests).askForRoom(write.writes(), Level.QUORUM, () -> replace(register, write, value), this::fail);
-}
+        else
+            new RowWriter(requests)
+                    .askForRoom(
+                            write.writes(),
+                            Level.QUORUM,
+                            () -> replace(register, write, value),
+                            this::fail);
+    }
 
-private void replace(Register register, RowWrite.Stored write, Bytes value) {
-if (requests.isPast(deadlineNanos)) giveUp();
+    private void replace(Register register, RowWrite.Stored write, Bytes value) {
+        if (requests.isPast(deadlineNanos)) giveUp();
         else
             requests.submit(
                     registers,
@@ -199,19 +204,18 @@ if (requests.isPast(deadlineNanos)) giveUp();
                             Level.QUORUM;
                 };
         var writer = new RowWriter(requests);
-writer.write(writer.promised(chosen.pending()),
-                        level,
-                        StoreOutcome.Step.SIMPLE,
-                        outcome -> {
-                            if (outcome instanceof StoreOutcome.Done) queue.completed = chosen;
-                            finish(
-                                    outcome instanceof StoreOutcome.Done
-                                            ? outcome
-                                            : RowWriter.uncertain(
-                                                    outcome,
-                                                    levels.commit,
-                                                    StoreOutcome.Step.SIMPLE));
-                        });
+        writer.write(
+                writer.promised(chosen.pending()),
+                level,
+                StoreOutcome.Step.SIMPLE,
+                outcome -> {
+                    if (outcome instanceof StoreOutcome.Done) queue.completed = chosen;
+                    finish(
+                            outcome instanceof StoreOutcome.Done
+                                    ? outcome
+                                    : RowWriter.uncertain(
+                                            outcome, levels.commit, StoreOutcome.Step.SIMPLE));
+                });
     }
 
     /// After the first time it pauses at random, or gateways could keep overtaking each other.

@@ -16,31 +16,47 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RestoredIndexTest {
-private final GatewayCluster cluster = TestClient.cluster("");
-private final TestClient client = new TestClient(cluster, 1);
-private final GatewayNode node = cluster.gateways().node(1);
+    private final GatewayCluster cluster = TestClient.cluster("");
+    private final TestClient client = new TestClient(cluster, 1);
+    private final GatewayNode node = cluster.gateways().node(1);
 
-private void mark(Bytes value) {
-TableId schema = node.view().table(RestoreMark.TABLE).orElseThrow().id();
-cluster.<Outcome>await(then -> node.cluster().write(schema, List.of(), List.of(new Mutation.Put(RestoreMark.KEY, value)), then));
-cluster.runFor(Duration.ofSeconds(5));
-}
+    private void mark(Bytes value) {
+        TableId schema = node.view().table(RestoreMark.TABLE).orElseThrow().id();
+        cluster.<Outcome>await(then ->
+                node.cluster()
+                        .write(
+                                schema,
+                                List.of(),
+                                List.of(new Mutation.Put(RestoreMark.KEY, value)),
+                                then));
+        cluster.runFor(Duration.ofSeconds(5));
+    }
 
-@Test
-void anIndexThatLacksEntriesIsNotReadAndThenRebuilt() {
-client.run("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy'}", "CREATE TABLE k.t (p int PRIMARY KEY, v int)", "CREATE INDEX i ON k.t (v)", "INSERT INTO k.t (p, v) VALUES (1, 7)");
-cluster.runFor(Duration.ofSeconds(3));
-TableEntry index = node.view().tables("cql.k.t.i").getFirst();
-cluster.<Outcome>await(then -> node.cluster().dropTable(index, then));
-cluster.<TableEntry>await(then -> node.cluster().ensureTable(index.name(), PolicyOptions.toOptions(index.policy()), then, _ -> {}));
-assertThat(client.select("p FROM k.t WHERE v = 7")).isEmpty();
+    @Test
+    void anIndexThatLacksEntriesIsNotReadAndThenRebuilt() {
+        client.run(
+                "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy'}",
+                "CREATE TABLE k.t (p int PRIMARY KEY, v int)",
+                "CREATE INDEX i ON k.t (v)",
+                "INSERT INTO k.t (p, v) VALUES (1, 7)");
+        cluster.runFor(Duration.ofSeconds(3));
+        TableEntry index = node.view().tables("cql.k.t.i").getFirst();
+        cluster.<Outcome>await(then -> node.cluster().dropTable(index, then));
+        cluster.<TableEntry>await(then ->
+                node.cluster()
+                        .ensureTable(
+                                index.name(),
+                                PolicyOptions.toOptions(index.policy()),
+                                then,
+                                _ -> {}));
+        assertThat(client.select("p FROM k.t WHERE v = 7")).isEmpty();
 
-mark(RestoreMark.BEGUN);
-assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
+        mark(RestoreMark.BEGUN);
+        assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
 
-mark(RestoreMark.finished(1));
-assertThat(client.select("index_name FROM system.\"IndexInfo\"")).hasSize(1);
-assertThat(node.view().table(index.name())).isEmpty();
-assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
-}
+        mark(RestoreMark.finished(1));
+        assertThat(client.select("index_name FROM system.\"IndexInfo\"")).hasSize(1);
+        assertThat(node.view().table(index.name())).isEmpty();
+        assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
+    }
 }

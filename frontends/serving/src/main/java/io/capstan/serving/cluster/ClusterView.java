@@ -37,9 +37,9 @@ public interface ClusterView {
     Optional<DeclaredReplicas> declaredReplicas(TableId table);
 
     /// Names the last `capstan recover` of this cluster; empty if there was none.
-Bytes lastRecovery();
+    Bytes lastRecovery();
 
-/// In the order of their keys.
+    /// In the order of their keys.
     List<ShardDescriptor> shards(TableId table);
 
     /// Empty if this node knows of none.

@@ -134,11 +134,11 @@ final class HostView implements ClusterView {
     }
 
     @Override
-public Bytes lastRecovery() {
-return catalog.row(CatalogKeys.RECOVERED).orElse(Bytes.EMPTY);
-}
+    public Bytes lastRecovery() {
+        return catalog.row(CatalogKeys.RECOVERED).orElse(Bytes.EMPTY);
+    }
 
-@Override
+    @Override
     public List<ShardDescriptor> shards(TableId table) {
         return List.copyOf(catalog.shardsOf(table).values());
     }

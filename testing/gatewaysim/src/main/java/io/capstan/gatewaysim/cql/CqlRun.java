@@ -24,9 +24,10 @@ final class CqlRun {
     private static final List<Integer> EXPECTED_ERRORS =
             List.of(CqlCall.UNAVAILABLE, CqlCall.OVERLOADED, CqlCall.BOOTSTRAPPING);
 
-    private static final List<String> SIZE_ERRORS = List.of("Batch too large", "a row would have more than");
+    private static final List<String> SIZE_ERRORS =
+            List.of("Batch too large", "a row would have more than");
 
-final GatewayNodes gateways;
+    final GatewayNodes gateways;
     private final ExternalWorkload.Run run;
     private final Randomness random;
     private final boolean purgesSoon;
@@ -95,8 +96,11 @@ final GatewayNodes gateways;
                                 mark(CqlPlan.Mark.OUTCOME_UNKNOWN);
                             if (answer instanceof Answer.Refused(int code, String message)) {
                                 if (code == CqlCall.UNAVAILABLE) mark(CqlPlan.Mark.UNAVAILABLE);
-                                boolean isTooLarge = text.contains(LoggedBatches.NOTES) && SIZE_ERRORS.stream().anyMatch(message::startsWith);
-if (hasSchema && !isTooLarge && !EXPECTED_ERRORS.contains(code))
+                                boolean isTooLarge =
+                                        text.contains(LoggedBatches.NOTES)
+                                                && SIZE_ERRORS.stream()
+                                                        .anyMatch(message::startsWith);
+                                if (hasSchema && !isTooLarge && !EXPECTED_ERRORS.contains(code))
                                     report(
                                             ViolationCollector.DEFECT,
                                             text + " got the error " + code + ": " + message);
@@ -139,10 +143,10 @@ if (hasSchema && !isTooLarge && !EXPECTED_ERRORS.contains(code))
     }
 
     int maxRowBytes() {
-return run.world().options().replication().maxCellRowBytes();
-}
+        return run.world().options().replication().maxCellRowBytes();
+    }
 
-boolean purgesSoon() {
+    boolean purgesSoon() {
         return purgesSoon;
     }
 

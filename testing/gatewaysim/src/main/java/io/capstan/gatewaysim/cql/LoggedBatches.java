@@ -9,20 +9,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Logged batches that insert their number into several partitions. They also add a note to a row beside one of the
-/// numbers. If the run has shrunk the limit of rows, the notes fill them, and some batches are too large.
+/// Logged batches that insert their number into several partitions. They also add a note to a row
+/// beside one of the numbers. If the run has shrunk the limit of rows, the notes fill them, and
+/// some batches are too large.
 ///
 /// Law: in the end a batch is in all of them or in none; in all if it was acknowledged, and in none
 /// if it was refused.
 final class LoggedBatches implements Program {
     private static final int PARTITIONS = 5;
 
-static final String NOTES = "notes";
+    static final String NOTES = "notes";
 
-/// Three notes fill a row, and six stay within its margin for promised writes.
-private static final int NOTES_PER_ROW = 6;
+    /// Three notes fill a row, and six stay within its margin for promised writes.
+    private static final int NOTES_PER_ROW = 6;
 
-private static final int MAX_NOTE_BYTES = 4096;
+    private static final int MAX_NOTE_BYTES = 4096;
 
     private final CqlRun run;
     private final List<Attempt> batches = new ArrayList<>();
@@ -33,7 +34,8 @@ private static final int MAX_NOTE_BYTES = 4096;
 
     @Override
     public List<String> schema() {
-        return List.of("CREATE TABLE IF NOT EXISTS k.parts (p int, n int, notes map<int, text>, PRIMARY KEY (p, n))");
+        return List.of(
+                "CREATE TABLE IF NOT EXISTS k.parts (p int, n int, notes map<int, text>, PRIMARY KEY (p, n))");
     }
 
     @Override
@@ -45,9 +47,18 @@ private static final int MAX_NOTE_BYTES = 4096;
                     .append(", ")
                     .append(batches.size())
                     .append("); ");
-        int noteBytes = Math.min(MAX_NOTE_BYTES, run.maxRowBytes() / 4 - 64) * (run.random().chance(0.1) ? 3 : 1);
-text.append(String.format(Locale.ROOT, "UPDATE k.parts SET %s[%d] = '%s' WHERE p = 0 AND n = %d; ", NOTES, batches.size(), "x".repeat(noteBytes), -1 - batches.size() / NOTES_PER_ROW));
-batches.add(new Attempt(run, Level.QUORUM, text + "APPLY BATCH", _ -> then.run()));
+        int noteBytes =
+                Math.min(MAX_NOTE_BYTES, run.maxRowBytes() / 4 - 64)
+                        * (run.random().chance(0.1) ? 3 : 1);
+        text.append(
+                String.format(
+                        Locale.ROOT,
+                        "UPDATE k.parts SET %s[%d] = '%s' WHERE p = 0 AND n = %d; ",
+                        NOTES,
+                        batches.size(),
+                        "x".repeat(noteBytes),
+                        -1 - batches.size() / NOTES_PER_ROW));
+        batches.add(new Attempt(run, Level.QUORUM, text + "APPLY BATCH", _ -> then.run()));
     }
 
     @Override
