@@ -87,7 +87,8 @@ public final class BackupCommand {
                                 progress ->
                                         VerificationResult.run(target, backup.tables(), progress))
                         .damage());
-        damage.forEach(terminal.err()::println);
+        BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
+damage.forEach(terminal.err()::println);
         if (!damage.isEmpty())
             throw new BackupException(
                     "%s has %s; create a new full backup. `backup restore --skip-damaged` restores"

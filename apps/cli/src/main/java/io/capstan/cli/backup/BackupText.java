@@ -1,5 +1,6 @@
 package io.capstan.cli.backup;
 
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
@@ -38,8 +39,8 @@ final class BackupText {
 
     static List<String> table(Stream<Backups.Folder> folders) {
         TextTable table = new TextTable("ID", "STATE", "AS OF", "ROWS", "SIZE", "TABLES", "NEEDS");
-        folders.forEach(folder ->
-                folder.manifest()
+        List<Backups.Folder> all = folders.toList();
+all.forEach(folder -> folder.manifest()
                         .ifPresentOrElse(
                                 backup ->
                                         table.row(
@@ -51,8 +52,14 @@ final class BackupText {
                                                 String.join(",", names(backup)),
                                                 String.join(",", backup.needs())),
                                 () -> table.row(folder.id(), state(folder))));
-        return table.lines();
-    }
+        Stream<String> gaps = all.stream().flatMap(folder -> folder.manifest().stream()).flatMap(backup -> warnings(backup, List.of()).stream());
+return Stream.concat(table.lines().stream(), gaps).toList();
+}
+
+/// What the backup may lack of these tables, or of all if there are none.
+static List<String> warnings(Manifest backup, List<String> tables) {
+return backup.gaps().stream().filter(gap -> tables.isEmpty() || tables.contains(gap.table())).map(gap -> "warning: in " + backup.id() + ", " + gap.text()).toList();
+}
 
     static String json(Backups.Folder folder) {
         JsonObject object = new JsonObject().put("id", folder.id()).put("state", state(folder));
@@ -65,12 +72,13 @@ final class BackupText {
                 .put("rows", backup.rows())
                 .put("bytes", backup.ownBytes())
                 .put("tables", names(backup))
-                .put("needs", backup.needs());
+                .put("needs", backup.needs()).put("gaps", backup.gaps().stream().map(Gap::text).toList());
     }
 
     private static String state(Backups.Folder folder) {
         if (folder.isIncomplete()) return "incomplete";
-        return folder.damage().isEmpty() ? "complete" : "damaged";
+        if (!folder.damage().isEmpty()) return "damaged";
+return folder.requireManifest().gaps().isEmpty() ? "complete" : "partial";
     }
 
     private static List<String> names(Manifest backup) {

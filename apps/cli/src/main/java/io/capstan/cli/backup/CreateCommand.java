@@ -1,5 +1,6 @@
 package io.capstan.cli.backup;
 
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
@@ -72,7 +73,8 @@ final class CreateCommand implements Callable<Integer> {
                         progress ->
                                 new BackupJob(client, target, progress)
                                         .run(new TableSelection(tables), base, at));
-        if (at.isPresent())
+        BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
+if (at.isPresent())
             BackupJob.warnings(backup, target)
                     .forEach(text -> terminal.err().println("warning: " + text));
         terminal.out()
@@ -86,6 +88,6 @@ final class CreateCommand implements Callable<Integer> {
                                         backup.id(),
                                         BackupText.summary(backup),
                                         BackupText.size(backup)));
-        return ExitCode.OK;
+        return backup.gaps().stream().anyMatch(Gap::isLeftOut) ? ExitCode.FAILED : ExitCode.OK;
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.cli.backup;
 
+import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
@@ -118,7 +119,8 @@ final class RestoreCommand implements Callable<Integer> {
                 .forEach(
                         text -> terminal.err().println("note: " + text + "; using the other copy"));
         if (users) return restoreUsers(client, target, backup);
-        List<SavedTable> all = new ArrayList<>(backup.tables());
+        BackupText.warnings(backup, tables).forEach(terminal.err()::println);
+List<SavedTable> all = new ArrayList<>(backup.tables());
         if (all.removeIf(RestoreCommand::holdsUsers))
             terminal.err().println("note: the backup also has users; --users restores them");
         return restoreTables(
@@ -142,6 +144,7 @@ final class RestoreCommand implements Callable<Integer> {
                     backup.id());
         int created = SavedUsers.read(saved.get().read(target)).restore(client);
         terminal.out().println("users and roles: " + created + " created, the others unchanged");
+new SavedSettings(backup.settings()).ofUsers().restore(client, false, this::note);
         return ExitCode.OK;
     }
 
@@ -174,6 +177,8 @@ final class RestoreCommand implements Callable<Integer> {
         if (replace && consent.asks())
             consent.require(RateOption.showing(progress, terminal, job::preview), terminal);
         long changed = RateOption.showing(progress, terminal, () -> run(job));
+// After the rows: a limit needs its table, and would slow the restore down.
+if (tables.isEmpty()) new SavedSettings(backup.settings()).restore(client, replace, this::note);
         if (!files.damage().isEmpty())
             throw new BackupException(
                     "wrote %s; those of the damaged files are missing or older, so check the tables"
@@ -198,4 +203,6 @@ final class RestoreCommand implements Callable<Integer> {
                     e.getMessage());
         }
     }
+
+private void note(String text) { terminal.err().println("note: " + text); }
 }

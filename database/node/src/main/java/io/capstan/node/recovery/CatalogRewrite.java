@@ -1,5 +1,7 @@
 package io.capstan.node.recovery;
 
+import io.capstan.core.format.Feature;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -143,8 +145,9 @@ final class CatalogRewrite {
                                                 table.policy(),
                                                 one,
                                                 last.historySince()))));
-        if (wanted >= TablePolicy.DEFAULT.replicas())
-            rows.put(JobKeys.growing(table.id()), Bytes.EMPTY);
+        boolean takesAnyNumber = old.clusterVersion() >= Feature.DECLARED_REPLICAS.since();
+DeclaredReplicas declared = takesAnyNumber ? DeclaredReplicas.of(wanted) : DeclaredReplicas.DEFAULT;
+if (wanted > 1 && wanted >= declared.total() && DeclaredReplicas.in(rows, table.id()).isEmpty()) rows.put(declared.key(table.id()), declared.rowValue());
     }
 
     private void put(ShardDescriptor shard) {

@@ -18,14 +18,14 @@ final class BlockingRequests {
             try {
                 return request.get();
             } catch (CapstanException e) {
-                boolean temporary =
-                        e.code().map(code -> code.retry() == ErrorCode.Retry.SAFE).orElse(true);
-                if (!temporary || attempt == MAX_READ_ATTEMPTS) throw e;
+                if (!isTemporary(e) || attempt == MAX_READ_ATTEMPTS) throw e;
             }
         }
     }
 
-    static <T> T await(CompletionStage<T> stage) {
+    static boolean isTemporary(CapstanException failure) { return failure.code().map(code -> code.retry() == ErrorCode.Retry.SAFE).orElse(true); }
+
+static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().join();
         } catch (CompletionException e) {

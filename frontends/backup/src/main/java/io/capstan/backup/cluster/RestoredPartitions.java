@@ -1,5 +1,6 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.client.Requests;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
@@ -35,7 +36,7 @@ public final class RestoredPartitions {
 
     public void beginEpochs() {
         if (prefixes.isEmpty()) return;
-        HybridTime now = Snapshot.newestTime(client, List.of(table.id())).next();
+        HybridTime now = Snapshot.newestTime(client, List.of(table.entry())).next();
         var writer =
                 new BlockWriter(
                         client,

@@ -1,5 +1,12 @@
 package io.capstan.backup.cluster;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.ArrayList;
+import io.capstan.backup.format.Gap;
+import io.capstan.core.program.HistoryEpoch;
+import io.capstan.backup.format.TableNeeds;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.format.SavedTable;
@@ -51,38 +58,42 @@ public final class Snapshot {
     private final SortedMap<Bytes, Bytes> placementRows = new TreeMap<>();
     private final boolean hasTransactions;
     private final boolean isTimeChosen;
+private final long version;
     private final HybridTime time;
+private final List<Gap> gaps = new ArrayList<>();
     private Optional<String> inconsistency = Optional.empty();
 
     /// Takes a snapshot as of `at`, or else one that includes everything acknowledged so far.
-    public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at) {
-        this.client = client;
-        tables = selectedTables(client, selection);
-        long version = clusterVersion(client);
+    public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at) { this(client, selection, at, Set.of()); }
+
+/// The same without the tables that these names select.
+public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at, Set<String> leftOut) { this.client = client;
+        tables = selectedTables(client, selection, leftOut);
+        version = clusterVersion(client);
         hasTransactions = version >= Feature.TRANSACTIONS.since();
         if (version >= Feature.REGIONS.since())
-            for (Bytes prefix : List.of(Placement.PREFIX, Directory.PREFIX))
+            for (Bytes prefix : List.of(Placement.PREFIX, Directory.PREFIX, DeclaredReplicas.DEFAULT_PREFIX))
                 placementRows.putAll(client.catalog(ReadOptions.DEFAULT).rows(prefix));
         isTimeChosen = at.isPresent();
         HybridTime now =
-                hasTransactions ? newestTime(client, pointInTimeIds()) : clusterTime(client);
+                hasTransactions ? newestTime(client, tables.stream().filter(this::isPointInTime).toList()) : clusterTime(client);
         time = at.map(chosen -> checked(chosen, now)).orElse(now);
-        if (!tables.equals(selectedTables(client, selection)))
+        if (!tables.equals(selectedTables(client, selection, leftOut)))
             inconsistency = Optional.of("a table was created, altered or dropped");
     }
 
     /// Those first that lose their old versions first.
-    private static List<TableEntry> selectedTables(CapstanClient client, TableSelection selection) {
+    private static List<TableEntry> selectedTables(CapstanClient client, TableSelection selection, Set<String> leftOut) {
         List<TableEntry> all =
                 client.tables().stream()
-                        .filter(table -> !table.id().equals(TableId.SYSTEM))
+                        .filter(table -> !table.id().equals(TableId.SYSTEM)).filter(table -> !leftOut.contains(TableSelection.nameFor(table)))
                         .sorted(
                                 Comparator.comparing(Snapshot::hasOnlyCurrentRows)
                                         .thenComparing(table -> table.policy().versionAge()))
                         .toList();
         return selection.select(
                 all,
-                table -> SavedTable.empty(table.name(), table.policy()).groupName(),
+                TableSelection::nameFor,
                 "the cluster");
     }
 
@@ -106,21 +117,20 @@ public final class Snapshot {
     }
 
     /// Asks every shard, because its clock may be ahead of the others.
-    static HybridTime newestTime(CapstanClient client, Collection<TableId> ids) {
-        HybridTime newest = clusterTime(client);
-        for (ShardDescriptor shard : client.shards())
-            if (ids.contains(shard.table()))
-                newest =
-                        HybridTime.max(
-                                newest,
-                                read(
-                                                client,
-                                                shard.table(),
-                                                shard.range().from(),
-                                                1,
-                                                ReadTime.atLeast(HybridTime.ZERO))
-                                        .stamp());
-        return newest;
+    static HybridTime newestTime(CapstanClient client, List<TableEntry> tables) {
+Map<TableId, TableEntry> byId = new TreeMap<>();
+tables.forEach(table -> byId.put(table.id(), table));
+HybridTime newest = clusterTime(client);
+for (ShardDescriptor shard : client.shards()) {
+TableEntry table = byId.get(shard.table());
+if (table == null) continue;
+try { newest = HybridTime.max(newest, read(client, table.id(), shard.range().from(), 1, ReadTime.atLeast(HybridTime.ZERO)).stamp()); }
+catch (CapstanException e) {
+// A table that was just dropped or replaced makes the snapshot inconsistent.
+if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw BlockingRequests.isTemporary(e) ? new UnreadableTableException(table, e) : e;
+}
+}
+return newest;
     }
 
     private HybridTime checked(Instant at, HybridTime now) {
@@ -134,15 +144,14 @@ public final class Snapshot {
 
     /// Keeps the versions of its time until the result is closed, or that time is `maxAge` old.
     public HeldVersions holdVersions(Duration maxAge) {
-        List<TableId> ids = pointInTimeIds();
+        List<TableId> ids = tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
         HeldVersions held = client.transactions().holdVersions(ids, maxAge);
         if (!ids.isEmpty()) held.add(time);
         return held;
     }
 
-    private List<TableId> pointInTimeIds() {
-        return tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
-    }
+    /// What the tables that were read to their end may lack.
+public List<Gap> gaps() { return List.copyOf(gaps); }
 
     public HybridTime time() {
         return time;
@@ -157,7 +166,13 @@ public final class Snapshot {
         return SavedPlacement.in(placementRows, table.id());
     }
 
-    /// Whether the table is read as of [#time].
+    /// Without an epoch, a restored gateway would give out its numbers again.
+public TableNeeds needs(TableEntry table) {
+if (version < Feature.SAVED_SETTINGS.since()) return TableNeeds.NONE;
+return new TableNeeds(DeclaredReplicas.in(placementRows, table.id()), HistoryEpoch.isKeptIn(table.name(), table.policy()) ? Feature.HISTORY_EPOCHS.since() : 0);
+}
+
+/// Whether the table is read as of [#time].
     public boolean isPointInTime(TableEntry table) {
         return hasTransactions && !hasOnlyCurrentRows(table);
     }
@@ -175,13 +190,12 @@ public final class Snapshot {
         if (isPointInTime(table))
             return new TableCursor(table.name(), table.policy(), start -> page(table, start));
         Table current = client.table(table.name());
-        RowCursor rows = new CurrentRows(client, current).read();
+        CurrentRows live = CurrentRows.ofLiveReplicas(client, current);
+RowCursor rows = live.read();
         return () -> {
             try {
                 SavedRow row = rows.next();
-                // Expiries and quorums were derived from the policy.
-                if (row == null && !client.tables().contains(table))
-                    inconsistency = Optional.of("table " + table.name() + " was altered");
+                if (row == null) readEnded(table, live);
                 return row;
             } finally {
                 requireSame(table, current);
@@ -189,7 +203,13 @@ public final class Snapshot {
         };
     }
 
-    private static void requireSame(TableEntry table, Table current) {
+    private void readEnded(TableEntry table, CurrentRows rows) {
+rows.gap().ifPresent(text -> gaps.add(new Gap(TableSelection.nameFor(table), false, text)));
+// Expiries and quorums were derived from the policy.
+if (!BlockingRequests.read(() -> client.catalog(ReadOptions.DEFAULT).table(table.name())).equals(table)) inconsistency = Optional.of("table " + table.name() + " was altered");
+}
+
+private static void requireSame(TableEntry table, Table current) {
         if (!current.id().equals(table.id()))
             throw CapstanException.refused(
                     ErrorCode.UNKNOWN_TABLE, "table " + table.name() + " was replaced");

@@ -1,5 +1,6 @@
 package io.capstan.backup.format;
 
+import java.util.Map;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
@@ -71,8 +72,7 @@ public final class BackupWriter implements AutoCloseable {
         return compressed.toByteArray();
     }
 
-    public Manifest commit(HybridTime time, List<SavedTable> tables) {
-        Manifest manifest = new Manifest(id, time, tables);
+    public Manifest commit(HybridTime time, List<SavedTable> tables, List<Gap> gaps, Map<String, String> settings) { Manifest manifest = new Manifest(id, time, tables, gaps, settings);
         byte[] content = ManifestFile.encode(manifest);
         if (content.length > Backups.MAX_MANIFEST_BYTES)
             throw new BackupException("the backup has too many files; save fewer tables at a time");

@@ -1,5 +1,6 @@
 package io.capstan.backup.format;
 
+import java.util.Map;
 import io.capstan.core.time.HybridTime;
 import java.time.Instant;
 import java.util.List;
@@ -8,7 +9,11 @@ import java.util.List;
 /// so a restore needs no other manifest.
 ///
 /// @param time as of which the `raft` tables were read
-public record Manifest(String id, HybridTime time, List<SavedTable> tables) {
+/// @param settings the cluster's settings and rate limits, where they differ from those of a new cluster
+public record Manifest(String id, HybridTime time, List<SavedTable> tables, List<Gap> gaps, Map<String, String> settings) {
+public Manifest(String id, HybridTime time, List<SavedTable> tables) { this(id, time, tables, List.of(), Map.of()); }
+
+
     public Instant instant() {
         return Instant.ofEpochMilli(time.millis());
     }

@@ -20,9 +20,11 @@ import java.util.function.Supplier;
 ///
 /// Format 1 has no field for a table's placement, but all its readers keep only the last value of a
 /// repeated option. So the placement is a first value of `partitioning`, in hexadecimal.
+///
+/// Format 2 adds gaps, settings and each table's [TableNeeds]. A manifest without them has format 1, which earlier releases read.
 final class ManifestFile {
     private static final Bytes MAGIC = Bytes.utf8("capstan backup\n");
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
     private static final String PLACEMENT_CARRIER = "partitioning";
 
     /// Earlier releases refuse to create a table with this option. Their SQL engine would not find
@@ -32,10 +34,15 @@ final class ManifestFile {
     private ManifestFile() {}
 
     static byte[] encode(Manifest manifest) {
-        WireWriter out = new WireWriter().raw(MAGIC).varint(FORMAT);
+        int format = manifest.gaps().isEmpty() && manifest.settings().isEmpty() && manifest.tables().stream().map(SavedTable::needs).allMatch(TableNeeds.NONE::equals) ? 1 : 2;
+WireWriter out = new WireWriter().raw(MAGIC).varint(format);
         out.text(manifest.id()).i64(manifest.time().value());
-        writeList(out, manifest.tables(), table -> writeTable(out, table));
-        Bytes body = out.take();
+        writeList(out, manifest.tables(), table -> { writeTable(out, table); if (format > 1) table.needs().write(out); });
+        if (format > 1) {
+writeList(out, manifest.gaps(), gap -> out.text(gap.table()).bool(gap.isLeftOut()).text(gap.text()));
+writeList(out, manifest.settings().entrySet(), each -> out.text(each.getKey()).text(each.getValue()));
+}
+Bytes body = out.take();
         return body.concat(Sha256.of(body)).toArray();
     }
 
@@ -47,21 +54,27 @@ final class ManifestFile {
             throw new DamagedFileException(name, "its checksum is wrong");
         WireReader in = new WireReader(body.slice(MAGIC.length(), body.length()));
         long format = in.varint();
-        if (format != FORMAT)
+        if (format < 1 || format > FORMAT)
             throw new BackupException(
                     "%s has format %d, and this program reads formats up to %d; use a newer"
                             + " Capstan",
                     name, format, FORMAT);
         Manifest manifest =
                 new Manifest(
-                        in.text(), new HybridTime(in.i64()), readList(in, () -> readTable(in)));
+                        in.text(), new HybridTime(in.i64()), readList(in, () -> readTable(in, format)), format == 1 ? List.of() : readList(in, () -> new Gap(in.text(), in.bool(), in.text())), format == 1 ? Map.of() : readSettings(in));
         in.requireEnd();
         if (!manifest.files().stream().map(DataFile::backup).allMatch(Backups::isId))
             throw new DamagedFileException(name, "it names a file outside the backups");
         return manifest;
     }
 
-    private static void writeTable(WireWriter out, SavedTable table) {
+    private static Map<String, String> readSettings(WireReader in) {
+Map<String, String> settings = new TreeMap<>();
+for (int left = in.count(); left > 0; left--) settings.put(in.text(), in.text());
+return settings;
+}
+
+private static void writeTable(WireWriter out, SavedTable table) {
         out.text(table.name());
         writeList(
                 out,
@@ -80,7 +93,7 @@ final class ManifestFile {
         return options;
     }
 
-    private static SavedTable readTable(WireReader in) {
+    private static SavedTable readTable(WireReader in, long format) {
         String name = in.text();
         Map<String, String> options = new TreeMap<>();
         SavedPlacement placement = SavedPlacement.NONE;
@@ -94,8 +107,7 @@ final class ManifestFile {
                 name,
                 options,
                 in.varint(),
-                readList(in, () -> readList(in, () -> readFile(in))),
-                placement);
+                readList(in, () -> readList(in, () -> readFile(in))), placement, format == 1 ? TableNeeds.NONE : TableNeeds.read(in));
     }
 
     private static void writeFile(WireWriter out, DataFile file) {

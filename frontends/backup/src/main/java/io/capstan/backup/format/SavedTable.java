@@ -22,10 +22,10 @@ public record SavedTable(
         Map<String, String> options,
         long rows,
         List<List<DataFile>> layers,
-        SavedPlacement placement) {
+        SavedPlacement placement, TableNeeds needs) {
     public SavedTable(
             String name, Map<String, String> options, long rows, List<List<DataFile>> layers) {
-        this(name, options, rows, layers, SavedPlacement.NONE);
+        this(name, options, rows, layers, SavedPlacement.NONE, TableNeeds.NONE);
     }
 
     public static SavedTable empty(String name, TablePolicy policy) {
@@ -57,18 +57,19 @@ public record SavedTable(
     }
 
     public SavedTable withLayers(List<List<DataFile>> others) {
-        return new SavedTable(name, options, rows, others, placement);
+        return new SavedTable(name, options, rows, others, placement, needs);
     }
 
     public SavedTable withPlacement(SavedPlacement other) {
-        return new SavedTable(name, options, rows, layers, other);
-    }
+        return new SavedTable(name, options, rows, layers, other, needs); }
+
+public SavedTable withNeeds(TableNeeds other) { return new SavedTable(name, options, rows, layers, placement, other); }
 
     /// The table after these changes, which leave it with `rowsAfter` rows.
     public SavedTable withChanges(List<DataFile> layer, long rowsAfter) {
         List<List<DataFile>> all = new ArrayList<>(layers);
         if (!layer.isEmpty()) all.add(layer);
-        return new SavedTable(name, options, rowsAfter, all, placement);
+        return new SavedTable(name, options, rowsAfter, all, placement, needs);
     }
 
     public SavedTable without(DataFile file) {

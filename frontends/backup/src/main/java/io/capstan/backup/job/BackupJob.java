@@ -1,5 +1,9 @@
 package io.capstan.backup.job;
 
+import java.util.stream.Stream;
+import io.capstan.backup.cluster.SavedSettings;
+import io.capstan.backup.cluster.UnreadableTableException;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
 import io.capstan.backup.cluster.SavedSqlCatalog;
@@ -38,6 +42,8 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Invariant: a backup is committed only after a pass that read one consistent snapshot. If a pass
 /// outlives its snapshot, the next one has little left to write, and is throttled only for that.
+///
+/// A backup of all tables leaves out those that no replica serves, and names them in a [Gap].
 public final class BackupJob {
     /// The backup fails after so many inconsistent passes.
     private static final int MAX_PASSES = 4;
@@ -50,7 +56,8 @@ public final class BackupJob {
     private final Progress progress;
     private final Duration maxHold;
     private final Map<String, SavedTable> saved = new TreeMap<>();
-    private int pass;
+    private final Map<String, Gap> leftOut = new TreeMap<>();
+private int pass;
 
     public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
         this(client, target, progress, VersionHold.MAX_AGE);
@@ -69,14 +76,20 @@ public final class BackupJob {
     public Manifest run(TableSelection selection, Optional<Manifest> since, Optional<Instant> at) {
         for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
             if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
-        Snapshot snapshot = new Snapshot(client, selection, at);
+        Snapshot snapshot = snapshot(selection, at);
         reportExceptions(snapshot, at.isPresent());
         try (BackupWriter writer = new BackupWriter(target, snapshot.time())) {
             for (pass = 1; ; pass++) {
                 Optional<String> problem;
                 try (HeldVersions _ = snapshot.holdVersions(maxHold)) {
                     problem = saveAll(snapshot, writer);
-                }
+                } catch (UnreadableTableException e) {
+leaveOut(e, selection);
+// This pass does not count: the next has fewer tables.
+pass--;
+snapshot = snapshot(selection, at);
+continue;
+}
                 if (problem.isEmpty()) break;
                 if (pass == MAX_PASSES)
                     throw new BackupException(
@@ -84,14 +97,27 @@ public final class BackupJob {
                                     + " or save fewer tables at a time",
                             pass, problem.get());
                 progress.notice(problem.get() + "; catching up to a newer snapshot");
-                snapshot = new Snapshot(client, selection, at);
+                snapshot = snapshot(selection, at);
             }
             saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
             leaveOutUnusable(snapshot, selection, at);
-            if (selection.equals(TableSelection.ALL)) saveUsers(writer);
-            return writer.commit(snapshot.time(), List.copyOf(saved.values()));
-        }
-    }
+            boolean isOfAll = selection.equals(TableSelection.ALL);
+if (isOfAll) saveUsers(writer);
+return writer.commit(snapshot.time(), List.copyOf(saved.values()), Stream.concat(leftOut.values().stream(), snapshot.gaps().stream()).toList(), isOfAll ? SavedSettings.of(client, progress::notice).values() : Map.of());
+}
+}
+
+private Snapshot snapshot(TableSelection selection, Optional<Instant> at) {
+while (true) {
+try { return new Snapshot(client, selection, at, leftOut.keySet()); }
+catch (UnreadableTableException e) { leaveOut(e, selection); }
+}
+}
+
+private void leaveOut(UnreadableTableException failure, TableSelection selection) {
+Gap gap = failure.gap().filter(_ -> selection.equals(TableSelection.ALL)).orElseThrow(() -> failure);
+leftOut.put(gap.table(), gap);
+}
 
     private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
         for (TableEntry table : snapshot.tables()) {
@@ -121,19 +147,15 @@ public final class BackupJob {
                 saved.put(
                         table.name(),
                         save(
-                                base(table).withPlacement(snapshot.placement(table)),
+                                base(table).withPlacement(snapshot.placement(table)).withNeeds(snapshot.needs(table)),
                                 snapshot.read(table),
                                 writer));
             } catch (DamagedFileException e) {
                 throw new BackupException(
                         "%s; create a full backup, without --since", e.getMessage());
             } catch (CapstanException e) {
-                if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
-                    throw new BackupException(
-                            "cannot read table %s: %s; check `capstan status`, or choose other"
-                                    + " tables with --table",
-                            table.name(), e.getMessage());
                 var _ = writer.endLayer();
+if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw new UnreadableTableException(table, e);
                 return Optional.of("table " + table.name() + " was dropped or replaced");
             }
         }

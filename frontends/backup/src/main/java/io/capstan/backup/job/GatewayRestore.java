@@ -1,5 +1,8 @@
 package io.capstan.backup.job;
 
+import io.capstan.client.net.Table;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.core.cell.RestoreMark;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -15,7 +18,7 @@ final class GatewayRestore {
     /// Tokens are logins, and no data. Those of the present stay valid.
     private static final String ETCD_TOKENS = "etcd-tokens";
 
-    private static final String CQL_SCHEMA = "cql-schema";
+    private static final String CQL_SCHEMA = RestoreMark.TABLE;
 
     /// These rows say which schema each running node uses.
     private static final Bytes CQL_NODES = Bytes.utf8("n");
@@ -50,4 +53,17 @@ final class GatewayRestore {
                 .filter(name -> !restored.containsKey(name) && !name.equals(ETCD_TOKENS))
                 .toList();
     }
+
+/// CQL's gateways read no index from now on.
+static void begin(CapstanClient client, Map<String, SavedTable> restored) { if (hasCql(restored)) client.table(CQL_SCHEMA).put(RestoreMark.KEY, RestoreMark.BEGUN); }
+
+/// They build the indexes anew.
+static void finish(CapstanClient client, Map<String, SavedTable> restored) {
+if (!hasCql(restored)) return;
+Table schema = client.table(CQL_SCHEMA);
+long begun = schema.get(RestoreMark.KEY).map(row -> row.version().value()).orElse(0L);
+schema.put(RestoreMark.KEY, RestoreMark.finished(begun));
+}
+
+private static boolean hasCql(Map<String, SavedTable> restored) { SavedTable schema = restored.get(CQL_SCHEMA); return schema != null && schema.gateway().isPresent(); }
 }

@@ -1,5 +1,6 @@
 package io.capstan.backup.job;
 
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.PlacementTarget;
@@ -142,9 +143,9 @@ final class PlacementRestore {
         return warnings;
     }
 
-    void create(String name, TablePolicy policy) {
+    void create(String name, TablePolicy policy, Optional<DeclaredReplicas> declared) {
         SavedPlacement wanted = planned.getOrDefault(name, SavedPlacement.NONE);
-        if (wanted.equals(SavedPlacement.NONE)) {
+        if (wanted.equals(SavedPlacement.NONE) && declared.isEmpty()) {
             client.createTable(name, policy);
             return;
         }
@@ -152,7 +153,7 @@ final class PlacementRestore {
         entries.putAll(presentEntries.getOrDefault(name, Map.of()));
         planned.put(name, new SavedPlacement(wanted.ofTable(), wanted.layout(), entries));
         var table = new AdminOperation.CreateTable(name, policy, true);
-        SortedMap<String, String> options = wanted.ofTable().options();
+        SortedMap<String, String> options = declared.map(replicas -> new ClusterPlacements(client).withDeclared(wanted.ofTable().options(), replicas)).orElseGet(wanted.ofTable()::options);
         wanted.layout()
                 .ifPresentOrElse(
                         layout -> new Directories(client).create(table, options, layout),

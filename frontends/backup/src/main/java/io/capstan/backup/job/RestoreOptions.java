@@ -1,5 +1,6 @@
 package io.capstan.backup.job;
 
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
@@ -94,7 +95,12 @@ public record RestoreOptions(
                     old, name);
     }
 
-    TablePolicy newPolicy(SavedTable table, int nodes) {
+    /// What a table that the restore creates is to grow to.
+Optional<DeclaredReplicas> declared(SavedTable table) {
+return table.needs().replicas().map(saved -> skipPlacement ? saved.anywhere() : saved).flatMap(saved -> saved.afterChoice(saved.total(), replicas.orElse(saved.total())));
+}
+
+TablePolicy newPolicy(SavedTable table, int nodes) {
         Map<String, String> options = new TreeMap<>(table.options());
         replicas.ifPresent(count -> options.put("replicas", count.toString()));
         if (!"range".equals(table.options().get("partitioning")))

@@ -125,7 +125,7 @@ class BackupFormatTest {
 
     @Test
     void aNewerFormatIsNotTakenForDamage() {
-        Bytes body = Bytes.utf8("capstan backup\n\2");
+        Bytes body = Bytes.utf8("capstan backup\n\3");
         assertThatThrownBy(() -> ManifestFile.decode("m", body.concat(Sha256.of(body)).toArray()))
                 .hasMessageContaining("use a newer Capstan");
     }
@@ -162,7 +162,7 @@ class BackupFormatTest {
         try (var writer = new BackupWriter(target, time)) {
             changes.forEach(row -> writer.add(row, Partitioning.RANGE));
             return writer.commit(
-                    time, List.of(base.withChanges(writer.endLayer(), changes.size())));
+                    time, List.of(base.withChanges(writer.endLayer(), changes.size())), List.of(), Map.of());
         }
     }
 

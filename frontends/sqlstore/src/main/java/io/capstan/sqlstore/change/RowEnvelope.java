@@ -1,5 +1,6 @@
 package io.capstan.sqlstore.change;
 
+import java.util.List;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Row;
@@ -26,12 +27,16 @@ final class RowEnvelope {
     private final RowFormat format;
     private final Bytes prefix;
     private final String source;
+private final int[] shownColumns;
     private final BitSet allColumns = new BitSet();
 
-    RowEnvelope(String database, SqlCatalog catalog, TableDefinition table) {
-        this.table = table;
-        String schema = catalog.schema(table.schemaOid()).name();
-        format = new StoredTable(schema, table).format();
+    /// The rows are stored in `table`, and shown with the name and columns of `root`: that table, or an ancestor.
+RowEnvelope(String database, SqlCatalog catalog, TableDefinition root, TableDefinition table) {
+this.table = table;
+String schema = catalog.schema(root.schemaOid()).name();
+format = new StoredTable(schema, table).format();
+List<String> names = table.columns().stream().map(TableColumn::name).toList();
+shownColumns = root.columns().stream().mapToInt(column -> names.indexOf(column.name())).toArray();
         prefix = StorageKeys.prefix(table.storage().id());
         allColumns.set(0, table.columns().size());
         source =
@@ -40,7 +45,7 @@ final class RowEnvelope {
                         + ",\"schema\":"
                         + JsonText.quote(schema)
                         + ",\"table\":"
-                        + JsonText.quote(table.name());
+                        + JsonText.quote(root.name());
     }
 
     /// Empty if the change is of no row of the table: of an index entry among its partitions, of a
@@ -81,7 +86,7 @@ final class RowEnvelope {
         if (row.isEmpty()) return "null";
         @Nullable Object[] values = format.decode(key, row.get().value(), allColumns);
         StringJoiner object = new StringJoiner(",", "{", "}");
-        for (int i = 0; i < table.columns().size(); i++) {
+        for (int i : shownColumns) {
             TableColumn column = table.columns().get(i);
             object.add(
                     JsonText.quote(column.name())

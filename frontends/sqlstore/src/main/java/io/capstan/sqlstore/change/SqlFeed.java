@@ -1,5 +1,9 @@
 package io.capstan.sqlstore.change;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Feed;
@@ -27,13 +31,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one SQL table as lines of JSON. It follows two feeds: that of the table's
-/// storage, and that of the database's catalog.
+/// The changes of one SQL table as lines of JSON. It follows the database's catalog, and the storage of the table and of all its partitions and inheriting tables.
 ///
 /// Invariants
 /// 1. A change is written with the definition that the table had at its time.
 /// 2. If the table is dropped, restored or gets other storage, all earlier changes are delivered,
-///    no later one is, and the feed ends with `CAP-2103`.
+///    no later one is, and the feed ends with `CAP-2103`. So it does if a descendant loses its rows or leaves.
+/// 3. A new descendant brings its rows as a first scan, as of the time when it has joined.
 ///
 /// One thread at a time may use it.
 public final class SqlFeed implements AutoCloseable {
@@ -41,20 +45,31 @@ public final class SqlFeed implements AutoCloseable {
     public record Batch(List<String> lines, Optional<HybridTime> resolved) {}
 
     /// From this time on the rows are not the table's.
-    private record End(HybridTime time, String why) {}
+    private record End(HybridTime time, CapstanException why) {}
 
     /// How long the first read of the catalog may be without progress.
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
 
-    private final String database;
+    /// Each has polls and buffers of its own. A table with more has no feed.
+private static final int MAX_DESCENDANTS = 1_000;
+
+private final String database;
     private final CatalogFeed catalog;
     private final TableDefinition first;
     private final SqlTableName name;
     private final LongSupplier wallMillis;
-    private final Feed rows;
-    private final NavigableMap<HybridTime, RowEnvelope> definitions = new TreeMap<>();
-    private FeedCursor delivered;
-    private @Nullable FeedBatch waiting;
+    private final CapstanClient client;
+private final FeedOptions options;
+
+/// By oid, the table's own first.
+private final Map<Integer, StorageFeed> storages = new LinkedHashMap<>();
+
+/// By storage id, the cursors of descendants that join after the time at which the feed has resumed.
+private final Map<Integer, SqlFeedCursor> unopened = new TreeMap<>();
+
+/// A commit of the catalog whose new descendants are not all open yet.
+private Optional<HybridTime> unfinishedCommit = Optional.empty();
+
     private @Nullable End end;
     private boolean hasEnded;
 
@@ -78,11 +93,7 @@ public final class SqlFeed implements AutoCloseable {
                                                     database,
                                                     name,
                                                     options.startTime().isPresent()));
-                    KeyRange keys = keysOf(found.storage());
-                    FeedOptions from =
-                            options.withKeys(keys.from(), keys.until())
-                                    .withStartTime(catalog.startTime());
-                    return new SqlFeed(client, database, catalog, found, from, wallMillis);
+                    return new SqlFeed(client, database, catalog, found, options, List.of(), wallMillis);
                 });
     }
 
@@ -95,8 +106,9 @@ public final class SqlFeed implements AutoCloseable {
             FeedOptions options,
             LongSupplier wallMillis) {
         SqlTableName name = SqlTableName.parse(table);
-        SqlFeedCursor position = SqlFeedCursor.parse(cursor);
-        CatalogFeed catalog = openCatalog(client, database, Optional.of(position.oldestTime()));
+        List<SqlFeedCursor> positions = SqlFeedCursor.parseAll(cursor);
+SqlFeedCursor position = positions.getFirst();
+CatalogFeed catalog = openCatalog(client, database, positions.stream().map(SqlFeedCursor::oldestTime).reduce(HybridTime::min));
         return closingOnFailure(
                 catalog,
                 () -> {
@@ -117,7 +129,7 @@ public final class SqlFeed implements AutoCloseable {
                             database,
                             catalog,
                             found,
-                            options.withCursor(position.rows()),
+                            options, positions,
                             wallMillis);
                 });
     }
@@ -127,23 +139,33 @@ public final class SqlFeed implements AutoCloseable {
             String database,
             CatalogFeed catalog,
             TableDefinition table,
-            FeedOptions options,
+            FeedOptions options, List<SqlFeedCursor> positions,
             LongSupplier wallMillis) {
         this.database = database;
         this.catalog = catalog;
         this.wallMillis = wallMillis;
         first = table;
-        name = new SqlTableName(catalog.catalog().schema(table.schemaOid()).name(), table.name());
-        if (!table.storage().keyspace().transactional())
-            throw CapstanException.refused(
-                    ErrorCode.FEED_UNSUPPORTED,
-                    name
-                            + " has no feed: without transactions its rows and its definitions have no common order; use replication='raft'");
-        catalogChanged(HybridTime.ZERO);
-        if (end != null) throw ended(end.why());
-        rows = client.watch(table.storage().keyspace().name(), options.withPrevious());
-        delivered = rows.cursor();
-    }
+        this.client = client;
+this.options = options;
+name = nameOf(table, catalog.catalog());
+positions.forEach(position -> unopened.put(position.storageId(), position));
+if (!positions.isEmpty()) requireCursorsOfAll();
+try {
+catalogChanged(catalog.startTime(), options);
+if (end != null) throw end.why();
+} catch (RuntimeException e) {
+close();
+throw e;
+}
+}
+
+private void requireCursorsOfAll() {
+List<Integer> stored = catalog.catalog().withDescendants(first).stream().map(table -> table.storage().id()).distinct().sorted().toList();
+List<Integer> followed = unopened.values().stream().filter(position -> !position.rows().startTime().isAfter(catalog.startTime())).map(SqlFeedCursor::storageId).toList();
+if (!stored.equals(followed)) throw ended("the cursor is of other partitions or inheriting tables than " + name + " has");
+}
+
+private static SqlTableName nameOf(TableDefinition table, SqlCatalog in) { return new SqlTableName(in.schema(table.schemaOid()).name(), table.name()); }
 
     private static CatalogFeed openCatalog(
             CapstanClient client, String database, Optional<HybridTime> start) {
@@ -177,74 +199,83 @@ public final class SqlFeed implements AutoCloseable {
         }
     }
 
-    private static KeyRange keysOf(TableStorage storage) {
-        Bytes prefix = StorageKeys.prefix(storage.id());
-        return PartitionedKeys.formatOf(storage.keyspace().name(), storage.id())
-                .map(PartitionedKeys::range)
-                .orElse(new KeyRange(prefix, prefix.prefixEnd()));
-    }
+    
 
     /// Waits for changes or a later resolved time, for about `timeout`; the batch may be empty.
     /// Throws a [CapstanException] once the feed has ended.
     public Batch next(Duration timeout) {
-        if (end != null && hasEnded) throw ended(end.why());
-        FeedBatch batch = waiting != null ? waiting : nextOfRows(timeout);
-        waiting = batch;
-        if (!knowsDefinitionsOf(batch, timeout)) return new Batch(List.of(), Optional.empty());
-        waiting = null;
-        delivered = rows.cursor();
+        if (end != null && hasEnded) throw end.why();
+awaitAnyBatch(timeout);
+HybridTime latest = HybridTime.ZERO;
+for (StorageFeed each : storages.values()) latest = HybridTime.max(latest, each.receive());
+if (!knowsCatalogUntil(latest, timeout)) return new Batch(List.of(), Optional.empty());
+HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
+List<String> lines = new ArrayList<>();
+storages.values().forEach(each -> each.deliver(last, wallMillis.getAsLong(), lines));
+HybridTime resolved = storages.values().stream().map(StorageFeed::resolved).reduce(last, HybridTime::min);
+hasEnded = resolved.equals(last);
+return new Batch(lines, Optional.of(resolved).filter(time -> time.isAfter(HybridTime.ZERO)));
+}
 
-        HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
-        List<String> lines = new ArrayList<>();
-        for (FeedChange change : batch.changes())
-            if (!change.time().isAfter(last))
-                definitions
-                        .floorEntry(change.time())
-                        .getValue()
-                        .of(change, wallMillis.getAsLong())
-                        .ifPresent(lines::add);
-        batch.resolved().ifPresent(time -> definitions.headMap(definitions.floorKey(time)).clear());
-        hasEnded = batch.resolved().filter(time -> !last.isAfter(time)).isPresent();
-        return new Batch(lines, batch.resolved().map(time -> HybridTime.min(time, last)));
-    }
+private void awaitAnyBatch(Duration timeout) {
+CompletableFuture<Boolean> any = client.runtime().newFuture();
+var _ = CompletableFuture.anyOf(storages.values().stream().map(each -> each.request(timeout)).toArray(CompletableFuture<?>[]::new)).whenComplete((_, _) -> any.complete(true));
+any.join();
+}
 
-    /// The keyspace of a dropped table may go before its feed has reached the end.
-    private FeedBatch nextOfRows(Duration timeout) {
-        try {
-            return rows.next(timeout);
-        } catch (CapstanException e) {
-            if (!e.code().equals(Optional.of(ErrorCode.FEED_ENDED))) throw e;
-            throw ended(
-                    "the rows of "
-                            + name
-                            + " were dropped or renamed, and their last changes may be missing");
-        }
-    }
+private boolean knowsCatalogUntil(HybridTime latest, Duration timeout) {
+while (end == null) {
+unfinishedCommit = unfinishedCommit.or(catalog::applyNext);
+if (unfinishedCommit.isPresent()) catalogChanged(unfinishedCommit.get(), options.withFirstScan());
+else if (!latest.isAfter(catalog.resolved())) break;
+else if (!catalog.read(timeout)) return false;
+unfinishedCommit = Optional.empty();
+}
+return true;
+}
 
-    private boolean knowsDefinitionsOf(FeedBatch batch, Duration timeout) {
-        HybridTime latest = batch.resolved().orElse(HybridTime.ZERO);
-        for (FeedChange change : batch.changes()) latest = HybridTime.max(latest, change.time());
-        while (end == null) {
-            Optional<HybridTime> commit = catalog.applyNext();
-            if (commit.isPresent()) catalogChanged(commit.get());
-            else if (!latest.isAfter(catalog.resolved())) break;
-            else if (!catalog.read(timeout)) return false;
-        }
-        return true;
-    }
+/// `ofNew`: how the feeds of further storage begin.
+private void catalogChanged(HybridTime time, FeedOptions ofNew) {
+SqlCatalog now = catalog.catalog();
+Map<Integer, TableDefinition> tables = new LinkedHashMap<>();
+if (now.entry(first.oid()).orElse(null) instanceof TableDefinition root)
+now.withDescendants(root).forEach(table -> tables.put(table.oid(), table));
+end = lossOfRows(now, tables).map(SqlFeed::ended).or(() -> refusal(now, tables)).map(why -> new End(time, why)).orElse(null);
+if (end != null) return;
+for (TableDefinition table : tables.values()) {
+StorageFeed feed = storages.computeIfAbsent(table.oid(), _ -> open(now, table, ofNew.withStartTime(time)));
+// Scanned rows have the times of their writes.
+feed.definitions.put(feed.definitions.isEmpty() ? HybridTime.ZERO : time, new RowEnvelope(database, now, now.table(first.oid()), table));
+}
+}
 
-    private void catalogChanged(HybridTime time) {
-        SqlCatalog now = catalog.catalog();
-        if (catalog.isBeingRestored())
-            end = new End(time, "database " + database + " was restored");
-        else if (!(now.entry(first.oid()).orElse(null) instanceof TableDefinition table))
-            end = new End(time, name + " was dropped");
-        else if (table.storage().id() != first.storage().id())
-            end = new End(time, name + " was truncated, or rewritten by ALTER TABLE");
-        else definitions.put(time, new RowEnvelope(database, now, table));
-    }
+private StorageFeed open(SqlCatalog now, TableDefinition table, FeedOptions ofNew) {
+SqlFeedCursor position = unopened.get(table.storage().id());
+var feed = new StorageFeed(client, nameOf(table, now), table.storage(), position == null ? ofNew : options.withCursor(position.rows()));
+unopened.remove(feed.storageId);
+return feed;
+}
 
-    private static CapstanException ended(String why) {
+/// How rows have left the table without a change that a feed could deliver.
+private Optional<String> lossOfRows(SqlCatalog now, Map<Integer, TableDefinition> tables) {
+if (catalog.isBeingRestored()) return Optional.of("database " + database + " was restored");
+for (Map.Entry<Integer, StorageFeed> each : storages.entrySet()) {
+TableDefinition table = tables.get(each.getKey());
+StorageFeed feed = each.getValue();
+if (table == null) return Optional.of(feed.name + (now.entry(each.getKey()).isEmpty() ? " was dropped" : " is no longer a part of " + name));
+if (table.storage().id() != feed.storageId) return Optional.of(feed.name + " was truncated, or rewritten by ALTER TABLE");
+}
+return Optional.empty();
+}
+
+private Optional<CapstanException> refusal(SqlCatalog now, Map<Integer, TableDefinition> tables) {
+Optional<String> why = tables.size() - 1 > MAX_DESCENDANTS
+? Optional.of(name + " has more than " + MAX_DESCENDANTS + " partitions or inheriting tables; follow them one by one")
+: tables.values().stream().filter(table -> !table.storage().keyspace().transactional()).findFirst().map(table -> nameOf(table, now) + " has no feed: without transactions its rows and its definitions have no common order; use replication='raft'");
+return why.map(text -> CapstanException.refused(ErrorCode.FEED_UNSUPPORTED, text));
+}
+
+static CapstanException ended(String why) {
         return CapstanException.refused(
                 ErrorCode.FEED_ENDED,
                 why + "; to follow the table again, start a new feed with a first scan");
@@ -262,17 +293,17 @@ public final class SqlFeed implements AutoCloseable {
 
     /// The position right after the batches that were delivered so far, for [#resume].
     public String cursor() {
-        return new SqlFeedCursor(first.storage().id(), delivered).toString();
+        return SqlFeedCursor.textOf(Stream.concat(storages.values().stream().map(StorageFeed::cursor), unopened.values().stream()));
     }
 
     /// Why the feed waits at present; empty if all shards answer.
     public Optional<String> obstacle() {
-        return rows.obstacle().or(catalog::obstacle);
+        return storages.values().stream().flatMap(each -> each.obstacle().stream()).findFirst().or(catalog::obstacle);
     }
 
     @Override
     public void close() {
-        rows.close();
+        storages.values().forEach(StorageFeed::close);
         catalog.close();
     }
 }

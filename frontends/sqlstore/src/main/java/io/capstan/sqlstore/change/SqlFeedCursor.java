@@ -1,5 +1,8 @@
 package io.capstan.sqlstore.change;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.List;
 import io.capstan.core.feed.FeedCursor;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.time.HybridTime;
@@ -12,7 +15,12 @@ import java.util.regex.Pattern;
 record SqlFeedCursor(int storageId, FeedCursor rows) {
     private static final Pattern FORM = Pattern.compile("sql(\\d{1,9})\\.(.+)");
 
-    static SqlFeedCursor parse(String text) {
+    /// A feed's cursor has one for its table, and then one for each descendant.
+static List<SqlFeedCursor> parseAll(String text) { return Stream.of(text.split(",", -1)).map(SqlFeedCursor::parse).toList(); }
+
+static String textOf(Stream<SqlFeedCursor> all) { return all.map(SqlFeedCursor::toString).collect(Collectors.joining(",")); }
+
+private static SqlFeedCursor parse(String text) {
         Matcher parts = FORM.matcher(text.strip());
         if (!parts.matches())
             throw new IllegalArgumentException("the cursor is not that of a SQL table's feed");

@@ -1,5 +1,6 @@
 package io.capstan.node.control.copy;
 
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -53,9 +54,8 @@ public record CopyRows(Catalog catalog) {
                 new Mutation.Put(CatalogKeys.table(name), TableEntryCodec.INSTANCE.encode(target)));
         mutations.add(copy.switchedAt(completeAt).put());
         mutations.add(putOrDelete(Placement.key(target.id()), catalog.row(placement)));
-        if (catalog.row(JobKeys.growing(source.id())).isPresent()
-                && source.policy().replicas() == target.policy().replicas())
-            mutations.add(new Mutation.Put(JobKeys.growing(target.id()), Bytes.EMPTY));
+        conditions.addAll(unchanged(DeclaredReplicas.keys(source.id()).toArray(Bytes[]::new)));
+DeclaredReplicas.in(catalog.rows(), source.id()).flatMap(old -> old.afterChoice(source.policy().replicas(), target.policy().replicas())).ifPresent(its -> mutations.add(new Mutation.Put(its.key(target.id()), its.rowValue())));
         mutations.addAll(TableRows.removal(catalog, source.id()));
         mutations.add(new Mutation.Delete(holdKey(copy)));
         return new JobStep.Write(done, conditions, mutations);
