@@ -2,6 +2,10 @@ package io.capstan.dynamo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.program.HistoryEpoch;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Catalog;
 import io.capstan.dynamo.store.ItemCounts;
@@ -52,6 +56,50 @@ class DerivedRowsTest {
                 .containsExactly("MODIFY", "REMOVE");
         assertThat(events(records(iterator("'AFTER_SEQUENCE_NUMBER" + second))))
                 .containsExactly("REMOVE");
+    }
+
+    @Test
+    void afterARestoreNumbersLeapAndIteratorsExpire() {
+        dynamo.create("items", "", STREAM + ONE_SLOT);
+        dynamo.put("items", "a", 1, "");
+        String before = iterator("'LATEST'");
+        dynamo.cluster.runFor(Duration.ofSeconds(1));
+        var node = dynamo.cluster.gateways().node(1);
+        HybridTime now = HybridTime.ofMillis(node.loop().wallMillis());
+        var table = node.view().table("dynamodb.items").orElseThrow().id();
+        dynamo.cluster.<Outcome>await(then ->
+                node.cluster()
+                        .write(
+                                table,
+                                List.of(),
+                                List.of(HistoryEpoch.begin(Bytes.ofLong(0), now)),
+                                then));
+        dynamo.put("items", "a", 2, "");
+
+        assertThat(dynamo.error("GetRecords", "{'ShardIterator':'" + before + "'}"))
+                .startsWith("ExpiredIterator");
+        assertThat(
+                        records(iterator("'TRIM_HORIZON'"))
+                                .structures("Records")
+                                .getLast()
+                                .structure("dynamodb")
+                                .text("SequenceNumber"))
+                .contains(Long.toString(HistoryEpoch.firstNumber(now) + 1));
+    }
+
+    @Test
+    void aFullDiskTakesTheDeletionOfItemsAndTables() {
+        dynamo.create("items", "", STREAM + ONE_SLOT);
+        dynamo.put("items", "a", 1, "");
+        dynamo.cluster.world().node(1).devices().disk().fill();
+        dynamo.send("UpdateItem", "{" + KEY + ",'UpdateExpression':'SET v = s'}");
+        assertThat(dynamo.error("UpdateItem", "{" + KEY + ",'UpdateExpression':'SET w = s'}"))
+                .contains("CAP-1106");
+
+        dynamo.call("DeleteItem", "{" + KEY + "}");
+        dynamo.call("DeleteTable", "{'TableName':'items'}");
+        dynamo.cluster.runUntil(
+                () -> dynamo.cluster.gateways().node(1).view().table("dynamodb.items").isEmpty());
     }
 
     @Test

@@ -47,6 +47,7 @@ final class ClusterTransaction implements KvTransaction {
     private final ExpectedRowChecks expectations;
     private final ClusterStaging staging;
     private final List<Savepoint> savepoints = new ArrayList<>();
+    private final DroppingWrites drops = new DroppingWrites();
     private final Runnable onWrite;
     private final LockModes lockModes;
     private boolean needsNewSavepoint = true;
@@ -245,7 +246,7 @@ final class ClusterTransaction implements KvTransaction {
         staging.makeRoom(keyspace, 1);
         noteWrite();
         keyspaces.runOnAnyThread(() -> {
-            transaction.put(tables.get(keyspace), key, value);
+            transaction.write(tables.get(keyspace), drops.put(keyspace, key, value));
             shards.write(keyspace, key);
         });
     }
@@ -256,6 +257,7 @@ final class ClusterTransaction implements KvTransaction {
         noteWrite();
         keyspaces.runOnAnyThread(() -> {
             transaction.delete(tables.get(keyspace), key);
+            drops.deleted(key);
             shards.write(keyspace, key);
         });
     }

@@ -37,6 +37,7 @@ final class StoreFailures {
                     Kind.SERIALIZATION;
             case DEADLOCK -> Kind.DEADLOCK;
             case OVERLOADED -> Kind.OVERLOADED;
+            case DISK_FULL -> Kind.DISK_FULL;
             case RATE_LIMITED -> Kind.RATE_LIMITED;
 
             case ROW_LOCKED -> Kind.LOCK_NOT_AVAILABLE;

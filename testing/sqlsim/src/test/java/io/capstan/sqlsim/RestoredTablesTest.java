@@ -1,44 +1,44 @@
 package io.capstan.sqlsim;
 
-import io.capstan.client.ReadOptions;
-import java.time.Instant;
-import java.util.ArrayList;
-import io.capstan.backup.format.Backups;
-import io.capstan.core.catalog.RateLimit;
-import io.capstan.backup.cluster.SavedSettings;
-import io.capstan.client.net.ClusterJobs;
-import io.capstan.backup.format.Gap;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.capstan.core.consistency.TablePolicy;
-
-import io.capstan.core.request.AdminOperation;
-import io.capstan.client.net.ClusterPlacements;
-import io.capstan.core.locality.DeclaredReplicas;
-import io.capstan.sim.fault.FaultKind;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.program.HistoryEpoch;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.node.Protocols;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a backup keeps beside the values of rows.
+@Tag("slow")
 class RestoredTablesTest extends SimulatedSqlCases {
     private static final Bytes KEY = Bytes.utf8("12345678k");
     private static final Bytes OTHER = Bytes.utf8("other");
@@ -117,66 +117,91 @@ class RestoredTablesTest extends SimulatedSqlCases {
         });
     }
 
-@Test
-void declaredReplicasOutliveACopyAndARestore() {
-with(client -> {
-var placements = new ClusterPlacements(client);
-placements.create(new AdminOperation.CreateTable("t", TablePolicy.DEFAULT), placements.withDeclared(new TreeMap<>(), DeclaredReplicas.of(5)));
-client.alterTable("t", Map.of("replication", "paxos"));
-Manifest backup = new Backups(files).find(backUp(client).id()).requireManifest();
-client.dropTable("t");
-restore(client, backup);
-assertThat(ClusterPlacements.declared(client.catalog(ReadOptions.DEFAULT), client.table("t").id())).contains(DeclaredReplicas.of(5));
-});
-}
+    @Test
+    void declaredReplicasOutliveACopyAndARestore() {
+        with(client -> {
+            var placements = new ClusterPlacements(client);
+            placements.create(
+                    new AdminOperation.CreateTable("t", TablePolicy.DEFAULT),
+                    placements.withDeclared(new TreeMap<>(), DeclaredReplicas.of(5)));
+            client.alterTable("t", Map.of("replication", "paxos"));
+            Manifest backup = new Backups(files).find(backUp(client).id()).requireManifest();
+            client.dropTable("t");
+            restore(client, backup);
+            assertThat(
+                            ClusterPlacements.declared(
+                                    client.catalog(ReadOptions.DEFAULT), client.table("t").id()))
+                    .contains(DeclaredReplicas.of(5));
+        });
+    }
 
-@Test
-void aBackupWithANodeDownSaysWhatItMayLack() {
-with(client -> {
-create(client, "a", "replication=raft").put(KEY, KEY);
-create(client, "b", "replication=quorum conflict=lww read_quorum=one write_quorum=one").put(KEY, KEY);
-create(client, "c", "replication=quorum conflict=lww shards=4").put(KEY, KEY);
-create(client, "d", "replication=multi_primary conflict=lww").put(KEY, KEY);
-create(client, "e", "replicas=1 shards=6").put(KEY, KEY);
-});
-pass(1);
-world.node(3).crash(FaultKind.CRASH, 0, 1_000 * SECOND_NANOS);
-pass(10);
-with(this::backUp);
-Manifest backup = new Backups(files).find(Backups.LATEST).requireManifest();
-assertThat(backup.rows()).isEqualTo(4);
-assertThat(backup.gaps()).filteredOn(Gap::isLeftOut).map(Gap::table).containsExactly("e");
-assertThat(backup.gaps()).map(Gap::text).endsWith(
-"b was read from 2 of 3 replicas, and may lack writes that only n3 held",
-"c was read from 2 of 3 replicas, and may lack writes that only n3 held; it has all that reached its write_quorum",
-"d was read from 2 of 3 replicas, and may lack writes that only n3 held");
-}
+    @Test
+    void aBackupWithANodeDownSaysWhatItMayLack() {
+        with(client -> {
+            create(client, "a", "replication=raft").put(KEY, KEY);
+            create(client, "b", "replication=quorum conflict=lww read_quorum=one write_quorum=one")
+                    .put(KEY, KEY);
+            create(client, "c", "replication=quorum conflict=lww shards=4").put(KEY, KEY);
+            create(client, "d", "replication=multi_primary conflict=lww").put(KEY, KEY);
+            create(client, "e", "replicas=1");
+            var only = client.shards().getLast();
+            if (!only.holdsRowsOn(world.node(3).id()))
+                new ClusterJobs(client)
+                        .start(
+                                new AdminOperation.MoveReplica(
+                                        only.shard(),
+                                        only.members().getFirst().node(),
+                                        world.node(3).id()));
+            for (int i = 0; i < 20; i++) client.table("c").put(Bytes.ofLong(i), KEY);
+        });
+        pass(5);
+        world.node(3).crash(FaultKind.CRASH, 0, 1_000 * SECOND_NANOS);
+        pass(10);
+        with(this::backUp);
+        Manifest backup = new Backups(files).find(Backups.LATEST).requireManifest();
+        assertThat(backup.rows()).isEqualTo(24);
+        assertThat(backup.gaps()).filteredOn(Gap::isLeftOut).map(Gap::table).containsExactly("e");
+        assertThat(backup.gaps())
+                .map(Gap::text)
+                .endsWith(
+                        "b was read from 2 of 3 replicas, and may lack writes that only n3 held",
+                        "c was read from 2 of 3 replicas, and may lack writes that only n3 held; it has all that reached its write_quorum",
+                        "d was read from 2 of 3 replicas, and may lack writes that only n3 held");
+    }
 
-@Test
-void settingsAndLimitsReturnUnlessOthersWereChosenSince() {
-with(client -> {
-var jobs = new ClusterJobs(client);
-create(client, "t", "replication=raft");
-jobs.set(Map.of("split.size", "1GiB", "split.load", "7"));
-jobs.set(new RateLimit("t", "", 500));
-Map<String, String> saved = new Backups(files).find(backUp(client).id()).requireManifest().settings();
-jobs.set(Map.of("split.size", "256MiB", "split.load", "8"));
-jobs.set(new RateLimit("t", "", 0));
-new SavedSettings(saved).restore(client, false, _ -> {});
-assertThat(backUp(client).settings()).containsAllEntriesOf(Map.of("split.size", "1GiB", "split.load", "8", "limit/t/", "500"));
-new SavedSettings(saved).restore(client, true, _ -> {});
-assertThat(backUp(client).settings()).isEqualTo(saved);
-});
-}
+    @Test
+    void settingsAndLimitsReturnUnlessOthersWereChosenSince() {
+        with(client -> {
+            var jobs = new ClusterJobs(client);
+            create(client, "t", "replication=raft");
+            jobs.set(Map.of("split.size", "1GiB", "split.load", "7"));
+            jobs.set(new RateLimit("t", "", 500));
+            Map<String, String> saved =
+                    new Backups(files).find(backUp(client).id()).requireManifest().settings();
+            jobs.set(Map.of("split.size", "256MiB", "split.load", "8"));
+            jobs.set(new RateLimit("t", "", 0));
+            new SavedSettings(saved).restore(client, false, _ -> {});
+            assertThat(backUp(client).settings())
+                    .containsAllEntriesOf(
+                            Map.of("split.size", "1GiB", "split.load", "8", "limit/t/", "500"));
+            new SavedSettings(saved).restore(client, true, _ -> {});
+            assertThat(backUp(client).settings()).isEqualTo(saved);
+        });
+    }
 
-@Test
-void aTimeBeforeACopyIsSaidToBeGone() {
-with(client -> {
-Table table = create(client, "t", "replication=raft");
-table.put(KEY, KEY);
-var before = Optional.of(Instant.ofEpochMilli(table.get(KEY).orElseThrow().version().millis()));
-client.alterTable("t", Map.of("replication", "paxos"));
-assertThatThrownBy(() -> new BackupJob(client, files, progress).run(TableSelection.ALL, Optional.empty(), before)).hasMessageContaining("the history of table t before");
-});
-}
+    @Test
+    void aTimeBeforeACopyIsSaidToBeGone() {
+        with(client -> {
+            Table table = create(client, "t", "replication=raft");
+            table.put(KEY, KEY);
+            var before =
+                    Optional.of(
+                            Instant.ofEpochMilli(table.get(KEY).orElseThrow().version().millis()));
+            client.alterTable("t", Map.of("replication", "paxos"));
+            assertThatThrownBy(() ->
+                            new BackupJob(client, files, progress)
+                                    .run(TableSelection.ALL, Optional.empty(), before))
+                    .hasMessageContaining("the history of table t before");
+        });
+    }
 }

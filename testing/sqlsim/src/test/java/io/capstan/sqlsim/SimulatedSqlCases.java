@@ -60,7 +60,8 @@ abstract class SimulatedSqlCases {
                             ReplicationOptions.DEFAULT,
                             1 << 20,
                             Duration.ofMillis(1_500),
-                            new LogOptions(1 << 20, 8, 16_384, 1 << 20, 1 << 20, 16L << 20),
+                            new LogOptions(
+                                    1 << 20, 8, 16_384, 1 << 20, 1 << 20, 16L << 20, 1L << 30),
                             250),
                     observer);
     private final List<SqlProcess> processes = new ArrayList<>();

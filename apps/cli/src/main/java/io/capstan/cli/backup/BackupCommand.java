@@ -88,7 +88,7 @@ public final class BackupCommand {
                                         VerificationResult.run(target, backup.tables(), progress))
                         .damage());
         BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
-damage.forEach(terminal.err()::println);
+        damage.forEach(terminal.err()::println);
         if (!damage.isEmpty())
             throw new BackupException(
                     "%s has %s; create a new full backup. `backup restore --skip-damaged` restores"

@@ -1,8 +1,8 @@
 package io.capstan.cli.backup;
 
-import io.capstan.backup.format.Gap;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.cli.common.JsonObject;
@@ -40,7 +40,8 @@ final class BackupText {
     static List<String> table(Stream<Backups.Folder> folders) {
         TextTable table = new TextTable("ID", "STATE", "AS OF", "ROWS", "SIZE", "TABLES", "NEEDS");
         List<Backups.Folder> all = folders.toList();
-all.forEach(folder -> folder.manifest()
+        all.forEach(folder ->
+                folder.manifest()
                         .ifPresentOrElse(
                                 backup ->
                                         table.row(
@@ -52,14 +53,20 @@ all.forEach(folder -> folder.manifest()
                                                 String.join(",", names(backup)),
                                                 String.join(",", backup.needs())),
                                 () -> table.row(folder.id(), state(folder))));
-        Stream<String> gaps = all.stream().flatMap(folder -> folder.manifest().stream()).flatMap(backup -> warnings(backup, List.of()).stream());
-return Stream.concat(table.lines().stream(), gaps).toList();
-}
+        Stream<String> gaps =
+                all.stream()
+                        .flatMap(folder -> folder.manifest().stream())
+                        .flatMap(backup -> warnings(backup, List.of()).stream());
+        return Stream.concat(table.lines().stream(), gaps).toList();
+    }
 
-/// What the backup may lack of these tables, or of all if there are none.
-static List<String> warnings(Manifest backup, List<String> tables) {
-return backup.gaps().stream().filter(gap -> tables.isEmpty() || tables.contains(gap.table())).map(gap -> "warning: in " + backup.id() + ", " + gap.text()).toList();
-}
+    /// What the backup may lack of these tables, or of all if there are none.
+    static List<String> warnings(Manifest backup, List<String> tables) {
+        return backup.gaps().stream()
+                .filter(gap -> tables.isEmpty() || tables.contains(gap.table()))
+                .map(gap -> "warning: in " + backup.id() + ", " + gap.text())
+                .toList();
+    }
 
     static String json(Backups.Folder folder) {
         JsonObject object = new JsonObject().put("id", folder.id()).put("state", state(folder));
@@ -72,13 +79,14 @@ return backup.gaps().stream().filter(gap -> tables.isEmpty() || tables.contains(
                 .put("rows", backup.rows())
                 .put("bytes", backup.ownBytes())
                 .put("tables", names(backup))
-                .put("needs", backup.needs()).put("gaps", backup.gaps().stream().map(Gap::text).toList());
+                .put("needs", backup.needs())
+                .put("gaps", backup.gaps().stream().map(Gap::text).toList());
     }
 
     private static String state(Backups.Folder folder) {
         if (folder.isIncomplete()) return "incomplete";
         if (!folder.damage().isEmpty()) return "damaged";
-return folder.requireManifest().gaps().isEmpty() ? "complete" : "partial";
+        return folder.requireManifest().gaps().isEmpty() ? "complete" : "partial";
     }
 
     private static List<String> names(Manifest backup) {

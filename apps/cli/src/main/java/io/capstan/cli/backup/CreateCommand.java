@@ -1,8 +1,8 @@
 package io.capstan.cli.backup;
 
-import io.capstan.backup.format.Gap;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.store.BackupLocation;
@@ -74,7 +74,7 @@ final class CreateCommand implements Callable<Integer> {
                                 new BackupJob(client, target, progress)
                                         .run(new TableSelection(tables), base, at));
         BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
-if (at.isPresent())
+        if (at.isPresent())
             BackupJob.warnings(backup, target)
                     .forEach(text -> terminal.err().println("warning: " + text));
         terminal.out()

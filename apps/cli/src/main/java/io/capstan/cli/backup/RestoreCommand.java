@@ -1,7 +1,7 @@
 package io.capstan.cli.backup;
 
-import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
@@ -120,7 +120,7 @@ final class RestoreCommand implements Callable<Integer> {
                         text -> terminal.err().println("note: " + text + "; using the other copy"));
         if (users) return restoreUsers(client, target, backup);
         BackupText.warnings(backup, tables).forEach(terminal.err()::println);
-List<SavedTable> all = new ArrayList<>(backup.tables());
+        List<SavedTable> all = new ArrayList<>(backup.tables());
         if (all.removeIf(RestoreCommand::holdsUsers))
             terminal.err().println("note: the backup also has users; --users restores them");
         return restoreTables(
@@ -144,7 +144,7 @@ List<SavedTable> all = new ArrayList<>(backup.tables());
                     backup.id());
         int created = SavedUsers.read(saved.get().read(target)).restore(client);
         terminal.out().println("users and roles: " + created + " created, the others unchanged");
-new SavedSettings(backup.settings()).ofUsers().restore(client, false, this::note);
+        new SavedSettings(backup.settings()).ofUsers().restore(client, false, this::note);
         return ExitCode.OK;
     }
 
@@ -177,8 +177,9 @@ new SavedSettings(backup.settings()).ofUsers().restore(client, false, this::note
         if (replace && consent.asks())
             consent.require(RateOption.showing(progress, terminal, job::preview), terminal);
         long changed = RateOption.showing(progress, terminal, () -> run(job));
-// After the rows: a limit needs its table, and would slow the restore down.
-if (tables.isEmpty()) new SavedSettings(backup.settings()).restore(client, replace, this::note);
+        // After the rows: a limit needs its table, and would slow the restore down.
+        if (tables.isEmpty())
+            new SavedSettings(backup.settings()).restore(client, replace, this::note);
         if (!files.damage().isEmpty())
             throw new BackupException(
                     "wrote %s; those of the damaged files are missing or older, so check the tables"
@@ -204,5 +205,7 @@ if (tables.isEmpty()) new SavedSettings(backup.settings()).restore(client, repla
         }
     }
 
-private void note(String text) { terminal.err().println("note: " + text); }
+    private void note(String text) {
+        terminal.err().println("note: " + text);
+    }
 }

@@ -58,6 +58,11 @@ public final class CrdtWrite {
         refusal = checkTime().or(() -> parseAndDecide(write)).or(() -> checkMemory(mayBeFull));
     }
 
+    /// Throws like [CrdtUpdateCodec#decode].
+    public static boolean deletesKey(Mutation write) {
+        return CrdtUpdateCodec.decode(write).changes.equals(CrdtUpdate.delete().changes);
+    }
+
     /// Why the writes of a request are refused whatever their rows hold.
     public static Optional<Outcome.Refused> refusal(List<Mutation> writes) {
         TreeSet<Bytes> keys = new TreeSet<>();

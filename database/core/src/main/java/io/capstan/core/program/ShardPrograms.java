@@ -3,6 +3,7 @@ package io.capstan.core.program;
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.ProgramCall;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -48,10 +49,10 @@ public final class ShardPrograms {
                 : Optional.ofNullable(byKind.get(kind));
     }
 
-    /// Whether a full disk accepts the command, because it only deletes, or runs a deadline or a
-    /// program that [frees space][ShardProgram#freesSpace].
+    /// Whether a full disk accepts the command, because it only deletes and has [FreeingPuts], or
+    /// runs a deadline or a program that [frees space][ShardProgram#freesSpace].
     public boolean freesSpace(Command command) {
-        if (!(command instanceof Command.Program program)) return command.onlyDeletes();
+        if (!(command instanceof Command.Program program)) return FreeingPuts.freeSpace(command);
         ProgramCall call = program.call();
         ShardProgram known = byKind.get(call.kind());
         try {

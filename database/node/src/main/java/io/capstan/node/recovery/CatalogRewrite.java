@@ -1,7 +1,5 @@
 package io.capstan.node.recovery;
 
-import io.capstan.core.format.Feature;
-import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -16,7 +14,9 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
@@ -146,8 +146,12 @@ final class CatalogRewrite {
                                                 one,
                                                 last.historySince()))));
         boolean takesAnyNumber = old.clusterVersion() >= Feature.DECLARED_REPLICAS.since();
-DeclaredReplicas declared = takesAnyNumber ? DeclaredReplicas.of(wanted) : DeclaredReplicas.DEFAULT;
-if (wanted > 1 && wanted >= declared.total() && DeclaredReplicas.in(rows, table.id()).isEmpty()) rows.put(declared.key(table.id()), declared.rowValue());
+        DeclaredReplicas declared =
+                takesAnyNumber ? DeclaredReplicas.of(wanted) : DeclaredReplicas.DEFAULT;
+        if (wanted > 1
+                && wanted >= declared.total()
+                && DeclaredReplicas.in(rows, table.id()).isEmpty())
+            rows.put(declared.key(table.id()), declared.rowValue());
     }
 
     private void put(ShardDescriptor shard) {

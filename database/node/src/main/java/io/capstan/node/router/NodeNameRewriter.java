@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.node.catalog.Catalog;
 
 /// Replaces node ids by node names in the messages that go to clients. Replicas write ids into
@@ -14,6 +15,10 @@ public final class NodeNameRewriter {
             case Outcome.Refused(var code, String message) ->
                     new Outcome.Refused(code, rewrite(message, catalog));
             case Outcome.Unknown(String reason) -> new Outcome.Unknown(rewrite(reason, catalog));
+            case Outcome.Done done
+                    when done.result()
+                            instanceof TransactionResult.Aborted(var code, String message) ->
+                    done.withResult(new TransactionResult.Aborted(code, rewrite(message, catalog)));
             case Outcome.Done _, Outcome.Redirected _ -> outcome;
         };
     }

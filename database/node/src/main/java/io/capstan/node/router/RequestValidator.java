@@ -18,6 +18,7 @@ import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
@@ -193,7 +194,12 @@ public final class RequestValidator {
             TableEntry table, Command.ConditionalWrite operation) {
         boolean keepsSeveral =
                 table.policy().quorum().filter(q -> q.conflict() != ConflictRule.LWW).isPresent();
-        if (keepsSeveral || operation.mutations().stream().allMatch(m -> m.context().isEmpty()))
+        if (keepsSeveral
+                || operation.mutations().stream()
+                        .allMatch(m ->
+                                m.context().isEmpty()
+                                        || (FreeingPuts.isDeclared(m)
+                                                && table.policy().has(Trait.ONE_ORDER))))
             return Optional.empty();
         return Optional.of(
                 new Outcome.Refused(

@@ -21,6 +21,7 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -218,6 +219,11 @@ public abstract class ReplicaState<M extends Message> {
         return "alive "
                 + String.join(", ", alive)
                 + (dead.isEmpty() ? "" : "; not reached " + String.join(", ", dead));
+    }
+
+    public boolean hasRoomFor(Command command) {
+        return diskLevel.takes(command)
+                || (diskLevel.takesDeletions() && Deletions.areAllOf(command, policy.conflict()));
     }
 
     public void pressureChanged(ResourcePressure pressure) {

@@ -73,7 +73,7 @@ public record WriteChecks(ReplicaState<?> state, LocalLog log) {
 
     /// `waiting`: how many writes are pending here.
     public Optional<Outcome.Refused> ofNode(Command.ConditionalWrite operation, int waiting) {
-        if (!state.diskLevel.takes(operation))
+        if (!state.hasRoomFor(operation))
             return refused(
                     ErrorCode.DISK_FULL,
                     "the disk of "

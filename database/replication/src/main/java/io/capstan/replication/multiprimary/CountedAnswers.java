@@ -52,7 +52,10 @@ final class CountedAnswers {
         if (state.isMember() && state.areEnough(each.request.replicaCount(), holds)) {
             ReplicaEvidence evidence =
                     state.evidence(state.selfAnd(holds), each.answer.evidence().staleness());
-            state.out.reply(each.request.id(), each.answer.withEvidence(evidence));
+            // A member that is away may hold all that was read, and have further writes.
+            boolean isRead = each.request.operation() instanceof Query;
+            state.out.reply(
+                    each.request.id(), isRead ? each.answer : each.answer.withEvidence(evidence));
         } else if (!state.isMember() || state.nanos() >= each.deadlineNanos) {
             state.out.reply(each.request.id(), failureOf(each.request));
         } else {

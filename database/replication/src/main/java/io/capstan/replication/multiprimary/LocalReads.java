@@ -222,7 +222,12 @@ final class LocalReads {
                         state.shard(),
                         position,
                         newest,
-                        ReplicaEvidence.of(state.node, read.staleness));
+                        PrimaryState.isOne(read.request.replicaCount())
+                                ? ReplicaEvidence.of(state.node, read.staleness)
+                                : state.evidence(
+                                        state.selfAnd(
+                                                member -> members.hasAnswered(member, read.round)),
+                                        read.staleness));
         answers.answerOnceHeld(read.request, done, log.durablePrefix().visible());
     }
 

@@ -257,7 +257,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     /// whether it was accepted.
     private boolean write(
             ActorAddress from, Command.Merge merge, Watermark mark, QuorumMessage written) {
-        if (!state.diskLevel.takes(merge) || log.isFull() || state.isTooOld(mark)) return false;
+        if (!state.hasRoomFor(merge) || log.isFull() || state.isTooOld(mark)) return false;
         closedTimestamps.watermarkReceived(from.replica(), mark);
         boolean repairs = merge.mutations().isEmpty();
         if (repairs || !merge.mutations().stream().allMatch(log::isHeldOrPending)) {

@@ -147,9 +147,15 @@ public final class MergedChanges {
                 && rows.history().mayHaveRemoved(pass.mutations().minus(from.deliveredBefore()));
     }
 
-    /// A new or restarted replica does not know which deletions were removed. Another one can serve a reader that keeps up.
-private Outcome tooFarBehind() {
-if (span.time().isAfter(replica.keptSince)) return new Outcome.Refused(ErrorCode.LEVEL_UNPROVEN, "a replica of " + shard.shard() + " cannot tell whether it has all deletions that the feed lacks; retry");
+    /// A new or restarted replica does not know which deletions were removed. Another one can serve
+    /// a reader that keeps up.
+    private Outcome tooFarBehind() {
+        if (span.time().isAfter(replica.keptSince))
+            return new Outcome.Refused(
+                    ErrorCode.LEVEL_UNPROVEN,
+                    "a replica of "
+                            + shard.shard()
+                            + " cannot tell whether it has all deletions that the feed lacks; retry");
         return new Outcome.Refused(
                 ErrorCode.FEED_BEHIND,
                 "the feed is further behind than the table's version_age, and "

@@ -1,7 +1,9 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.client.RequestResult;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -23,9 +25,22 @@ final class BlockingRequests {
         }
     }
 
-    static boolean isTemporary(CapstanException failure) { return failure.code().map(code -> code.retry() == ErrorCode.Retry.SAFE).orElse(true); }
+    static boolean isTemporary(CapstanException failure) {
+        return failure.code().map(code -> code.retry() == ErrorCode.Retry.SAFE).orElse(true);
+    }
 
-static <T> T await(CompletionStage<T> stage) {
+    static Outcome.Done awaitDone(CompletionStage<RequestResult> read) {
+        return switch (await(read).outcome()) {
+            case Outcome.Done done -> done;
+            case Outcome.Refused refused ->
+                    throw CapstanException.refused(refused.code(), refused.message());
+            case Outcome.Unknown _, Outcome.Redirected _ ->
+                    throw CapstanException.refused(
+                            ErrorCode.NO_ANSWER, "a read got no answer; check `capstan status`");
+        };
+    }
+
+    static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().join();
         } catch (CompletionException e) {

@@ -1,6 +1,5 @@
 package io.capstan.backup.cluster;
 
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.client.Requests;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;

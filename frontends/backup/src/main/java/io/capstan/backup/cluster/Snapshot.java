@@ -1,15 +1,9 @@
 package io.capstan.backup.cluster;
 
-import java.util.Map;
-import java.util.Set;
-import java.util.ArrayList;
-import io.capstan.backup.format.Gap;
-import io.capstan.core.program.HistoryEpoch;
-import io.capstan.backup.format.TableNeeds;
-import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.backup.BackupException;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.SavedPlacement;
-import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.format.TableNeeds;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
@@ -27,8 +21,11 @@ import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
@@ -40,12 +37,15 @@ import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Some tables of a cluster as of one timestamp. Tables without transactions cannot be read as of a
 /// time, so their current rows are read.
@@ -58,43 +58,53 @@ public final class Snapshot {
     private final SortedMap<Bytes, Bytes> placementRows = new TreeMap<>();
     private final boolean hasTransactions;
     private final boolean isTimeChosen;
-private final long version;
+    private final long version;
     private final HybridTime time;
-private final List<Gap> gaps = new ArrayList<>();
+    private final Set<NodeId> silentNodes = new TreeSet<>();
+    private final List<Gap> gaps = new ArrayList<>();
     private Optional<String> inconsistency = Optional.empty();
 
     /// Takes a snapshot as of `at`, or else one that includes everything acknowledged so far.
-    public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at) { this(client, selection, at, Set.of()); }
+    public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at) {
+        this(client, selection, at, Set.of());
+    }
 
-/// The same without the tables that these names select.
-public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at, Set<String> leftOut) { this.client = client;
+    /// The same without the tables that these names select.
+    public Snapshot(
+            CapstanClient client,
+            TableSelection selection,
+            Optional<Instant> at,
+            Set<String> leftOut) {
+        this.client = client;
         tables = selectedTables(client, selection, leftOut);
         version = clusterVersion(client);
         hasTransactions = version >= Feature.TRANSACTIONS.since();
         if (version >= Feature.REGIONS.since())
-            for (Bytes prefix : List.of(Placement.PREFIX, Directory.PREFIX, DeclaredReplicas.DEFAULT_PREFIX))
+            for (Bytes prefix :
+                    List.of(Placement.PREFIX, Directory.PREFIX, DeclaredReplicas.DEFAULT_PREFIX))
                 placementRows.putAll(client.catalog(ReadOptions.DEFAULT).rows(prefix));
         isTimeChosen = at.isPresent();
         HybridTime now =
-                hasTransactions ? newestTime(client, tables.stream().filter(this::isPointInTime).toList()) : clusterTime(client);
+                hasTransactions
+                        ? newestTime(client, tables.stream().filter(this::isPointInTime).toList())
+                        : clusterTime(client);
         time = at.map(chosen -> checked(chosen, now)).orElse(now);
         if (!tables.equals(selectedTables(client, selection, leftOut)))
             inconsistency = Optional.of("a table was created, altered or dropped");
     }
 
     /// Those first that lose their old versions first.
-    private static List<TableEntry> selectedTables(CapstanClient client, TableSelection selection, Set<String> leftOut) {
+    private static List<TableEntry> selectedTables(
+            CapstanClient client, TableSelection selection, Set<String> leftOut) {
         List<TableEntry> all =
                 client.tables().stream()
-                        .filter(table -> !table.id().equals(TableId.SYSTEM)).filter(table -> !leftOut.contains(TableSelection.nameFor(table)))
+                        .filter(table -> !table.id().equals(TableId.SYSTEM))
+                        .filter(table -> !leftOut.contains(TableSelection.nameFor(table)))
                         .sorted(
                                 Comparator.comparing(Snapshot::hasOnlyCurrentRows)
                                         .thenComparing(table -> table.policy().versionAge()))
                         .toList();
-        return selection.select(
-                all,
-                TableSelection::nameFor,
-                "the cluster");
+        return selection.select(all, TableSelection::nameFor, "the cluster");
     }
 
     private static boolean hasOnlyCurrentRows(TableEntry table) {
@@ -118,19 +128,32 @@ public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant
 
     /// Asks every shard, because its clock may be ahead of the others.
     static HybridTime newestTime(CapstanClient client, List<TableEntry> tables) {
-Map<TableId, TableEntry> byId = new TreeMap<>();
-tables.forEach(table -> byId.put(table.id(), table));
-HybridTime newest = clusterTime(client);
-for (ShardDescriptor shard : client.shards()) {
-TableEntry table = byId.get(shard.table());
-if (table == null) continue;
-try { newest = HybridTime.max(newest, read(client, table.id(), shard.range().from(), 1, ReadTime.atLeast(HybridTime.ZERO)).stamp()); }
-catch (CapstanException e) {
-// A table that was just dropped or replaced makes the snapshot inconsistent.
-if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw BlockingRequests.isTemporary(e) ? new UnreadableTableException(table, e) : e;
-}
-}
-return newest;
+        Map<TableId, TableEntry> byId = new TreeMap<>();
+        tables.forEach(table -> byId.put(table.id(), table));
+        HybridTime newest = clusterTime(client);
+        for (ShardDescriptor shard : client.shards()) {
+            TableEntry table = byId.get(shard.table());
+            if (table == null) continue;
+            try {
+                newest =
+                        HybridTime.max(
+                                newest,
+                                read(
+                                                client,
+                                                table.id(),
+                                                shard.range().from(),
+                                                1,
+                                                ReadTime.atLeast(HybridTime.ZERO))
+                                        .stamp());
+            } catch (CapstanException e) {
+                // A table that was just dropped or replaced makes the snapshot inconsistent.
+                if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
+                    throw BlockingRequests.isTemporary(e)
+                            ? new UnreadableTableException(table, e)
+                            : e;
+            }
+        }
+        return newest;
     }
 
     private HybridTime checked(Instant at, HybridTime now) {
@@ -144,14 +167,17 @@ return newest;
 
     /// Keeps the versions of its time until the result is closed, or that time is `maxAge` old.
     public HeldVersions holdVersions(Duration maxAge) {
-        List<TableId> ids = tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
+        List<TableId> ids =
+                tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
         HeldVersions held = client.transactions().holdVersions(ids, maxAge);
         if (!ids.isEmpty()) held.add(time);
         return held;
     }
 
     /// What the tables that were read to their end may lack.
-public List<Gap> gaps() { return List.copyOf(gaps); }
+    public List<Gap> gaps() {
+        return List.copyOf(gaps);
+    }
 
     public HybridTime time() {
         return time;
@@ -167,12 +193,16 @@ public List<Gap> gaps() { return List.copyOf(gaps); }
     }
 
     /// Without an epoch, a restored gateway would give out its numbers again.
-public TableNeeds needs(TableEntry table) {
-if (version < Feature.SAVED_SETTINGS.since()) return TableNeeds.NONE;
-return new TableNeeds(DeclaredReplicas.in(placementRows, table.id()), HistoryEpoch.isKeptIn(table.name(), table.policy()) ? Feature.HISTORY_EPOCHS.since() : 0);
-}
+    public TableNeeds needs(TableEntry table) {
+        if (version < Feature.SAVED_SETTINGS.since()) return TableNeeds.NONE;
+        return new TableNeeds(
+                DeclaredReplicas.in(placementRows, table.id()),
+                HistoryEpoch.isKeptIn(table.name(), table.policy())
+                        ? Feature.HISTORY_EPOCHS.since()
+                        : 0);
+    }
 
-/// Whether the table is read as of [#time].
+    /// Whether the table is read as of [#time].
     public boolean isPointInTime(TableEntry table) {
         return hasTransactions && !hasOnlyCurrentRows(table);
     }
@@ -190,8 +220,11 @@ return new TableNeeds(DeclaredReplicas.in(placementRows, table.id()), HistoryEpo
         if (isPointInTime(table))
             return new TableCursor(table.name(), table.policy(), start -> page(table, start));
         Table current = client.table(table.name());
-        CurrentRows live = CurrentRows.ofLiveReplicas(client, current);
-RowCursor rows = live.read();
+        var live = new LiveReplicaRows(client, current, silentNodes);
+        RowCursor rows =
+                LiveReplicaRows.suit(current.policy())
+                        ? live.read()
+                        : new CurrentRows(client, current).read();
         return () -> {
             try {
                 SavedRow row = rows.next();
@@ -203,13 +236,15 @@ RowCursor rows = live.read();
         };
     }
 
-    private void readEnded(TableEntry table, CurrentRows rows) {
-rows.gap().ifPresent(text -> gaps.add(new Gap(TableSelection.nameFor(table), false, text)));
-// Expiries and quorums were derived from the policy.
-if (!BlockingRequests.read(() -> client.catalog(ReadOptions.DEFAULT).table(table.name())).equals(table)) inconsistency = Optional.of("table " + table.name() + " was altered");
-}
+    private void readEnded(TableEntry table, LiveReplicaRows rows) {
+        rows.gap().ifPresent(text -> gaps.add(new Gap(TableSelection.nameFor(table), false, text)));
+        // Expiries and quorums were derived from the policy.
+        if (!BlockingRequests.read(() -> client.catalog(ReadOptions.DEFAULT).table(table.name()))
+                .equals(table))
+            inconsistency = Optional.of("table " + table.name() + " was altered");
+    }
 
-private static void requireSame(TableEntry table, Table current) {
+    private static void requireSame(TableEntry table, Table current) {
         if (!current.id().equals(table.id()))
             throw CapstanException.refused(
                     ErrorCode.UNKNOWN_TABLE, "table " + table.name() + " was replaced");
@@ -267,16 +302,6 @@ private static void requireSame(TableEntry table, Table current) {
                 new TransactionQuery.Read(
                         new RowsToRead.Page(KeyRange.ALL, start, limit), at, Optional.empty());
         return BlockingRequests.read(() ->
-                switch (BlockingRequests.await(
-                                client.submit(table, Consistency.LINEARIZABLE, query))
-                        .outcome()) {
-                    case Outcome.Done done -> done;
-                    case Outcome.Refused refused ->
-                            throw CapstanException.refused(refused.code(), refused.message());
-                    case Outcome.Unknown _, Outcome.Redirected _ ->
-                            throw CapstanException.refused(
-                                    ErrorCode.NO_ANSWER,
-                                    "a read got no answer; check `capstan status`");
-                });
+                BlockingRequests.awaitDone(client.submit(table, Consistency.LINEARIZABLE, query)));
     }
 }

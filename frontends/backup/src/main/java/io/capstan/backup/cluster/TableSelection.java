@@ -1,8 +1,8 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.backup.BackupException;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.backup.BackupException;
 import java.util.List;
 import java.util.function.Function;
 
@@ -16,9 +16,11 @@ public record TableSelection(List<String> names) {
         return table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1");
     }
 
-    public static String nameFor(TableEntry table) { return nameFor(SavedTable.empty(table.name(), table.policy()).groupName()); }
+    public static String nameFor(TableEntry table) {
+        return nameFor(SavedTable.empty(table.name(), table.policy()).groupName());
+    }
 
-/// Refuses a name that selects nothing. `place` says for that message where the tables are.
+    /// Refuses a name that selects nothing. `place` says for that message where the tables are.
     public <T> List<T> select(List<T> tables, Function<T, String> nameOf, String place) {
         List<String> known =
                 tables.stream()

@@ -1,6 +1,5 @@
 package io.capstan.backup.format;
 
-import java.util.Map;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
@@ -72,7 +72,12 @@ public final class BackupWriter implements AutoCloseable {
         return compressed.toByteArray();
     }
 
-    public Manifest commit(HybridTime time, List<SavedTable> tables, List<Gap> gaps, Map<String, String> settings) { Manifest manifest = new Manifest(id, time, tables, gaps, settings);
+    public Manifest commit(
+            HybridTime time,
+            List<SavedTable> tables,
+            List<Gap> gaps,
+            Map<String, String> settings) {
+        Manifest manifest = new Manifest(id, time, tables, gaps, settings);
         byte[] content = ManifestFile.encode(manifest);
         if (content.length > Backups.MAX_MANIFEST_BYTES)
             throw new BackupException("the backup has too many files; save fewer tables at a time");

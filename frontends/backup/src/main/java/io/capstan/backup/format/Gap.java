@@ -1,6 +1,5 @@
 package io.capstan.backup.format;
 
-
 /// What a backup lacks, or may lack, because replicas did not answer.
 ///
 /// @param table the name by which users select it

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 /// Format 1 has no field for a table's placement, but all its readers keep only the last value of a
 /// repeated option. So the placement is a first value of `partitioning`, in hexadecimal.
 ///
-/// Format 2 adds gaps, settings and each table's [TableNeeds]. A manifest without them has format 1, which earlier releases read.
+/// Format 2 adds gaps, settings and each table's [TableNeeds]. A manifest without them has format
+/// 1, which earlier releases read.
 final class ManifestFile {
     private static final Bytes MAGIC = Bytes.utf8("capstan backup\n");
     private static final int FORMAT = 2;
@@ -34,15 +35,34 @@ final class ManifestFile {
     private ManifestFile() {}
 
     static byte[] encode(Manifest manifest) {
-        int format = manifest.gaps().isEmpty() && manifest.settings().isEmpty() && manifest.tables().stream().map(SavedTable::needs).allMatch(TableNeeds.NONE::equals) ? 1 : 2;
-WireWriter out = new WireWriter().raw(MAGIC).varint(format);
+        int format =
+                manifest.gaps().isEmpty()
+                                && manifest.settings().isEmpty()
+                                && manifest.tables().stream()
+                                        .map(SavedTable::needs)
+                                        .allMatch(TableNeeds.NONE::equals)
+                        ? 1
+                        : 2;
+        WireWriter out = new WireWriter().raw(MAGIC).varint(format);
         out.text(manifest.id()).i64(manifest.time().value());
-        writeList(out, manifest.tables(), table -> { writeTable(out, table); if (format > 1) table.needs().write(out); });
+        writeList(
+                out,
+                manifest.tables(),
+                table -> {
+                    writeTable(out, table);
+                    if (format > 1) table.needs().write(out);
+                });
         if (format > 1) {
-writeList(out, manifest.gaps(), gap -> out.text(gap.table()).bool(gap.isLeftOut()).text(gap.text()));
-writeList(out, manifest.settings().entrySet(), each -> out.text(each.getKey()).text(each.getValue()));
-}
-Bytes body = out.take();
+            writeList(
+                    out,
+                    manifest.gaps(),
+                    gap -> out.text(gap.table()).bool(gap.isLeftOut()).text(gap.text()));
+            writeList(
+                    out,
+                    manifest.settings().entrySet(),
+                    each -> out.text(each.getKey()).text(each.getValue()));
+        }
+        Bytes body = out.take();
         return body.concat(Sha256.of(body)).toArray();
     }
 
@@ -61,7 +81,13 @@ Bytes body = out.take();
                     name, format, FORMAT);
         Manifest manifest =
                 new Manifest(
-                        in.text(), new HybridTime(in.i64()), readList(in, () -> readTable(in, format)), format == 1 ? List.of() : readList(in, () -> new Gap(in.text(), in.bool(), in.text())), format == 1 ? Map.of() : readSettings(in));
+                        in.text(),
+                        new HybridTime(in.i64()),
+                        readList(in, () -> readTable(in, format)),
+                        format == 1
+                                ? List.of()
+                                : readList(in, () -> new Gap(in.text(), in.bool(), in.text())),
+                        format == 1 ? Map.of() : readSettings(in));
         in.requireEnd();
         if (!manifest.files().stream().map(DataFile::backup).allMatch(Backups::isId))
             throw new DamagedFileException(name, "it names a file outside the backups");
@@ -69,12 +95,12 @@ Bytes body = out.take();
     }
 
     private static Map<String, String> readSettings(WireReader in) {
-Map<String, String> settings = new TreeMap<>();
-for (int left = in.count(); left > 0; left--) settings.put(in.text(), in.text());
-return settings;
-}
+        Map<String, String> settings = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) settings.put(in.text(), in.text());
+        return settings;
+    }
 
-private static void writeTable(WireWriter out, SavedTable table) {
+    private static void writeTable(WireWriter out, SavedTable table) {
         out.text(table.name());
         writeList(
                 out,
@@ -107,7 +133,9 @@ private static void writeTable(WireWriter out, SavedTable table) {
                 name,
                 options,
                 in.varint(),
-                readList(in, () -> readList(in, () -> readFile(in))), placement, format == 1 ? TableNeeds.NONE : TableNeeds.read(in));
+                readList(in, () -> readList(in, () -> readFile(in))),
+                placement,
+                format == 1 ? TableNeeds.NONE : TableNeeds.read(in));
     }
 
     private static void writeFile(WireWriter out, DataFile file) {

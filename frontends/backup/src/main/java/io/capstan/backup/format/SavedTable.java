@@ -22,7 +22,8 @@ public record SavedTable(
         Map<String, String> options,
         long rows,
         List<List<DataFile>> layers,
-        SavedPlacement placement, TableNeeds needs) {
+        SavedPlacement placement,
+        TableNeeds needs) {
     public SavedTable(
             String name, Map<String, String> options, long rows, List<List<DataFile>> layers) {
         this(name, options, rows, layers, SavedPlacement.NONE, TableNeeds.NONE);
@@ -61,9 +62,12 @@ public record SavedTable(
     }
 
     public SavedTable withPlacement(SavedPlacement other) {
-        return new SavedTable(name, options, rows, layers, other, needs); }
+        return new SavedTable(name, options, rows, layers, other, needs);
+    }
 
-public SavedTable withNeeds(TableNeeds other) { return new SavedTable(name, options, rows, layers, placement, other); }
+    public SavedTable withNeeds(TableNeeds other) {
+        return new SavedTable(name, options, rows, layers, placement, other);
+    }
 
     /// The table after these changes, which leave it with `rowsAfter` rows.
     public SavedTable withChanges(List<DataFile> layer, long rowsAfter) {

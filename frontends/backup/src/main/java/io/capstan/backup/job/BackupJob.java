@@ -1,17 +1,16 @@
 package io.capstan.backup.job;
 
-import java.util.stream.Stream;
-import io.capstan.backup.cluster.SavedSettings;
-import io.capstan.backup.cluster.UnreadableTableException;
-import io.capstan.backup.format.Gap;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
+import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.cluster.UnreadableTableException;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.DamagedFileException;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
@@ -35,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// Creates one backup. A pass compares a snapshot with what is saved so far, and saves the
 /// differences as a new layer. A full backup starts from nothing, an incremental one from an
@@ -57,7 +57,7 @@ public final class BackupJob {
     private final Duration maxHold;
     private final Map<String, SavedTable> saved = new TreeMap<>();
     private final Map<String, Gap> leftOut = new TreeMap<>();
-private int pass;
+    private int pass;
 
     public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
         this(client, target, progress, VersionHold.MAX_AGE);
@@ -84,12 +84,12 @@ private int pass;
                 try (HeldVersions _ = snapshot.holdVersions(maxHold)) {
                     problem = saveAll(snapshot, writer);
                 } catch (UnreadableTableException e) {
-leaveOut(e, selection);
-// This pass does not count: the next has fewer tables.
-pass--;
-snapshot = snapshot(selection, at);
-continue;
-}
+                    leaveOut(e, selection);
+                    // This pass does not count: the next has fewer tables.
+                    pass--;
+                    snapshot = snapshot(selection, at);
+                    continue;
+                }
                 if (problem.isEmpty()) break;
                 if (pass == MAX_PASSES)
                     throw new BackupException(
@@ -102,22 +102,32 @@ continue;
             saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
             leaveOutUnusable(snapshot, selection, at);
             boolean isOfAll = selection.equals(TableSelection.ALL);
-if (isOfAll) saveUsers(writer);
-return writer.commit(snapshot.time(), List.copyOf(saved.values()), Stream.concat(leftOut.values().stream(), snapshot.gaps().stream()).toList(), isOfAll ? SavedSettings.of(client, progress::notice).values() : Map.of());
-}
-}
+            if (isOfAll) saveUsers(writer);
+            return writer.commit(
+                    snapshot.time(),
+                    List.copyOf(saved.values()),
+                    Stream.concat(leftOut.values().stream(), snapshot.gaps().stream()).toList(),
+                    isOfAll ? SavedSettings.of(client, progress::notice).values() : Map.of());
+        }
+    }
 
-private Snapshot snapshot(TableSelection selection, Optional<Instant> at) {
-while (true) {
-try { return new Snapshot(client, selection, at, leftOut.keySet()); }
-catch (UnreadableTableException e) { leaveOut(e, selection); }
-}
-}
+    private Snapshot snapshot(TableSelection selection, Optional<Instant> at) {
+        while (true) {
+            try {
+                return new Snapshot(client, selection, at, leftOut.keySet());
+            } catch (UnreadableTableException e) {
+                leaveOut(e, selection);
+            }
+        }
+    }
 
-private void leaveOut(UnreadableTableException failure, TableSelection selection) {
-Gap gap = failure.gap().filter(_ -> selection.equals(TableSelection.ALL)).orElseThrow(() -> failure);
-leftOut.put(gap.table(), gap);
-}
+    private void leaveOut(UnreadableTableException failure, TableSelection selection) {
+        Gap gap =
+                failure.gap()
+                        .filter(_ -> selection.equals(TableSelection.ALL))
+                        .orElseThrow(() -> failure);
+        leftOut.put(gap.table(), gap);
+    }
 
     private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
         for (TableEntry table : snapshot.tables()) {
@@ -147,7 +157,9 @@ leftOut.put(gap.table(), gap);
                 saved.put(
                         table.name(),
                         save(
-                                base(table).withPlacement(snapshot.placement(table)).withNeeds(snapshot.needs(table)),
+                                base(table)
+                                        .withPlacement(snapshot.placement(table))
+                                        .withNeeds(snapshot.needs(table)),
                                 snapshot.read(table),
                                 writer));
             } catch (DamagedFileException e) {
@@ -155,7 +167,8 @@ leftOut.put(gap.table(), gap);
                         "%s; create a full backup, without --since", e.getMessage());
             } catch (CapstanException e) {
                 var _ = writer.endLayer();
-if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw new UnreadableTableException(table, e);
+                if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
+                    throw new UnreadableTableException(table, e);
                 return Optional.of("table " + table.name() + " was dropped or replaced");
             }
         }

@@ -1,11 +1,11 @@
 package io.capstan.backup.job;
 
-import io.capstan.client.net.Table;
-import io.capstan.client.net.CapstanClient;
-import io.capstan.core.cell.RestoreMark;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.policy.GatewayTables;
 import java.util.Collection;
 import java.util.Comparator;
@@ -54,16 +54,21 @@ final class GatewayRestore {
                 .toList();
     }
 
-/// CQL's gateways read no index from now on.
-static void begin(CapstanClient client, Map<String, SavedTable> restored) { if (hasCql(restored)) client.table(CQL_SCHEMA).put(RestoreMark.KEY, RestoreMark.BEGUN); }
+    /// CQL's gateways read no index from now on.
+    static void begin(CapstanClient client, Map<String, SavedTable> restored) {
+        if (hasCql(restored)) client.table(CQL_SCHEMA).put(RestoreMark.KEY, RestoreMark.BEGUN);
+    }
 
-/// They build the indexes anew.
-static void finish(CapstanClient client, Map<String, SavedTable> restored) {
-if (!hasCql(restored)) return;
-Table schema = client.table(CQL_SCHEMA);
-long begun = schema.get(RestoreMark.KEY).map(row -> row.version().value()).orElse(0L);
-schema.put(RestoreMark.KEY, RestoreMark.finished(begun));
-}
+    /// They build the indexes anew.
+    static void finish(CapstanClient client, Map<String, SavedTable> restored) {
+        if (!hasCql(restored)) return;
+        Table schema = client.table(CQL_SCHEMA);
+        long begun = schema.get(RestoreMark.KEY).map(row -> row.version().value()).orElse(0L);
+        schema.put(RestoreMark.KEY, RestoreMark.finished(begun));
+    }
 
-private static boolean hasCql(Map<String, SavedTable> restored) { SavedTable schema = restored.get(CQL_SCHEMA); return schema != null && schema.gateway().isPresent(); }
+    private static boolean hasCql(Map<String, SavedTable> restored) {
+        SavedTable schema = restored.get(CQL_SCHEMA);
+        return schema != null && schema.gateway().isPresent();
+    }
 }

@@ -1,6 +1,5 @@
 package io.capstan.backup.job;
 
-import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.PlacementTarget;
@@ -18,6 +17,7 @@ import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.sql.schema.TableDefinition;
@@ -153,7 +153,11 @@ final class PlacementRestore {
         entries.putAll(presentEntries.getOrDefault(name, Map.of()));
         planned.put(name, new SavedPlacement(wanted.ofTable(), wanted.layout(), entries));
         var table = new AdminOperation.CreateTable(name, policy, true);
-        SortedMap<String, String> options = declared.map(replicas -> new ClusterPlacements(client).withDeclared(wanted.ofTable().options(), replicas)).orElseGet(wanted.ofTable()::options);
+        SortedMap<String, String> options =
+                declared.map(replicas ->
+                                new ClusterPlacements(client)
+                                        .withDeclared(wanted.ofTable().options(), replicas))
+                        .orElseGet(wanted.ofTable()::options);
         wanted.layout()
                 .ifPresentOrElse(
                         layout -> new Directories(client).create(table, options, layout),

@@ -1,11 +1,10 @@
 package io.capstan.backup.job;
 
-import io.capstan.backup.cluster.Snapshot;
-import io.capstan.core.cell.RestoreMark;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
+import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
 import io.capstan.backup.cluster.UndoPoint;
@@ -129,8 +128,11 @@ public final class RestoreJob {
     }
 
     private void check(String name, SavedTable saved, int nodes) {
-int version = saved.needs().clusterVersion();
-if (version > 0 && Snapshot.clusterVersion(client) < version) throw new BackupException("%s needs cluster version %d; nothing was changed. Upgrade all nodes, then run: capstan upgrade finish", saved.groupName(), version);
+        int version = saved.needs().clusterVersion();
+        if (version > 0 && Snapshot.clusterVersion(client) < version)
+            throw new BackupException(
+                    "%s needs cluster version %d; nothing was changed. Upgrade all nodes, then run: capstan upgrade finish",
+                    saved.groupName(), version);
         TableEntry table = existing.get(name);
         policies.put(name, table == null ? options.newPolicy(saved, nodes) : table.policy());
         String shown = databaseOf(name).map(db -> db.shownName(name)).orElse(name);
@@ -252,11 +254,11 @@ if (version > 0 && Snapshot.clusterVersion(client) < version) throw new BackupEx
         isIncomplete = true;
         databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
-GatewayRestore.begin(client, tables);
-tables.keySet().forEach(name -> placements.addEntries(name, progress));
+        GatewayRestore.begin(client, tables);
+        tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
         if (options.replace()) surplusTables().forEach(client::dropTable);
-GatewayRestore.finish(client, tables);
+        GatewayRestore.finish(client, tables);
         databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
         return writtenRows;
@@ -305,7 +307,10 @@ GatewayRestore.finish(client, tables);
     }
 
     private void create(String name) {
-        placements.create(name, Objects.requireNonNull(policies.get(name)), options.declared(Objects.requireNonNull(tables.get(name))));
+        placements.create(
+                name,
+                Objects.requireNonNull(policies.get(name)),
+                options.declared(Objects.requireNonNull(tables.get(name))));
     }
 
     /// Deadlines go first and come last, so that none runs its program on a half-restored

@@ -1,11 +1,11 @@
 package io.capstan.backup.job;
 
-import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
@@ -96,11 +96,14 @@ public record RestoreOptions(
     }
 
     /// What a table that the restore creates is to grow to.
-Optional<DeclaredReplicas> declared(SavedTable table) {
-return table.needs().replicas().map(saved -> skipPlacement ? saved.anywhere() : saved).flatMap(saved -> saved.afterChoice(saved.total(), replicas.orElse(saved.total())));
-}
+    Optional<DeclaredReplicas> declared(SavedTable table) {
+        return table.needs()
+                .replicas()
+                .map(saved -> skipPlacement ? saved.anywhere() : saved)
+                .flatMap(saved -> saved.afterChoice(saved.total(), replicas.orElse(saved.total())));
+    }
 
-TablePolicy newPolicy(SavedTable table, int nodes) {
+    TablePolicy newPolicy(SavedTable table, int nodes) {
         Map<String, String> options = new TreeMap<>(table.options());
         replicas.ifPresent(count -> options.put("replicas", count.toString()));
         if (!"range".equals(table.options().get("partitioning")))

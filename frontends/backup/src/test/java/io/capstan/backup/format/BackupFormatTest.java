@@ -162,7 +162,10 @@ class BackupFormatTest {
         try (var writer = new BackupWriter(target, time)) {
             changes.forEach(row -> writer.add(row, Partitioning.RANGE));
             return writer.commit(
-                    time, List.of(base.withChanges(writer.endLayer(), changes.size())), List.of(), Map.of());
+                    time,
+                    List.of(base.withChanges(writer.endLayer(), changes.size())),
+                    List.of(),
+                    Map.of());
         }
     }
 

@@ -328,6 +328,21 @@ public final class CapstanClient implements AutoCloseable {
                         deadline));
     }
 
+    /// Like [#submit], to so many replicas of this shard.
+    @Internal
+    public CompletionStage<RequestResult> submit(
+            ShardDescriptor shard, Consistency level, ReplicaCount replies, Operation ask) {
+        return connection.submit(
+                new ClientRequest(
+                        shard.table(),
+                        shard.shard(),
+                        List.of(level),
+                        replies,
+                        ask,
+                        TraceContext.NONE,
+                        deadline));
+    }
+
     /// One page of the digest of the rows that exactly this replica holds as of a time.
     public CompletionStage<Result.RowsDigest> digest(
             ShardDescriptor shard, ReplicaId replica, HybridTime at, Bytes after, int limit) {

@@ -182,7 +182,8 @@ public final class Transaction implements AutoCloseable {
         write(table, new Mutation.Delete(key));
     }
 
-    void write(Table table, Mutation write) {
+    @Internal
+    public void write(Table table, Mutation write) {
         port.run(() -> core.write(table.entry(), table.addExpiry(write)));
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.time.HybridTime;
@@ -101,8 +102,13 @@ final class StagingParts {
                         new NumberedWrite(
                                 table.routingKey(key),
                                 Staging.LOCK_NUMBER,
-                                TableBuffer.rewrite(key, held.getValue().row())));
+                                keepingLock(TableBuffer.rewrite(key, held.getValue().row()))));
         }
+    }
+
+    /// A large deletion locks its next rows first, also on a full disk.
+    private static Mutation keepingLock(Mutation rewrite) {
+        return rewrite instanceof Mutation.Put put ? FreeingPuts.declare(put) : rewrite;
     }
 
     /// The version of a row goes with its first write, so that the shard stores no read for it.

@@ -27,7 +27,9 @@ public final class DynamoPrograms {
                         SlotCall.program((slot, _, _) -> WriteProgram.numberWithinLimit(slot)))
                 .with(READ, new ReadProgram())
                 .with(INSTALL, RulePrograms::install)
-                .with(RETIRE, SlotCall.program((slot, _, _) -> RulePrograms.retire(slot)))
+                .with(
+                        RETIRE,
+                        SlotCall.program((slot, _, _) -> RulePrograms.retire(slot), _ -> true))
                 .with(FILL, SlotCall.program(RulePrograms::fill))
                 .with(READ_QUEUE, SlotCall.program((slot, _, out) -> QueuePrograms.read(slot, out)))
                 .with(

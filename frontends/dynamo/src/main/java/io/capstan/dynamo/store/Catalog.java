@@ -5,7 +5,9 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -147,7 +149,7 @@ public final class Catalog {
                             if (after.equals(before)) return Deferred.of(after);
                             Mutation write =
                                     after.isPresent()
-                                            ? new Mutation.Put(key, after.get().encode())
+                                            ? put(key, after.get())
                                             : new Mutation.Delete(key);
                             return storage.replace(id, row, write)
                                     .then(isWritten -> {
@@ -226,5 +228,13 @@ public final class Catalog {
                                         .then(_ -> attempt(latest, operation, lags + 1));
                             });
                 });
+    }
+
+    private Mutation put(Bytes key, TableDefinition table) {
+        var put = new Mutation.Put(key, table.encode());
+        return table.state() == TableDefinition.State.DELETING
+                        && node.view().allows(Feature.FREEING_PUTS)
+                ? FreeingPuts.declare(put)
+                : put;
     }
 }

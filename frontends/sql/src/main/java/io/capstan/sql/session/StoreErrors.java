@@ -64,6 +64,7 @@ final class StoreErrors {
             case CANCELLED -> SqlState.QUERY_CANCELED;
             case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
             case OVERLOADED -> SqlState.INSUFFICIENT_RESOURCES;
+            case DISK_FULL -> SqlState.DISK_FULL;
             case RATE_LIMITED -> SqlState.CONFIGURATION_LIMIT_EXCEEDED;
             case SNAPSHOT_TOO_OLD -> SqlState.SNAPSHOT_TOO_OLD;
             case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;

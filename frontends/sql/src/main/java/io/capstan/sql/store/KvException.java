@@ -17,6 +17,7 @@ public final class KvException extends RuntimeException {
         OVERLOADED,
         /// The same because of a rate limit.
         RATE_LIMITED,
+        DISK_FULL,
         EXPECTATION_FAILED,
         SNAPSHOT_TOO_OLD,
         UNSUPPORTED

@@ -1,6 +1,5 @@
 package io.capstan.sqlstore.change;
 
-import java.util.List;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Row;
@@ -16,6 +15,7 @@ import io.capstan.sql.table.transaction.VersionCopy;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.json.JsonText;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +27,18 @@ final class RowEnvelope {
     private final RowFormat format;
     private final Bytes prefix;
     private final String source;
-private final int[] shownColumns;
+    private final int[] shownColumns;
     private final BitSet allColumns = new BitSet();
 
-    /// The rows are stored in `table`, and shown with the name and columns of `root`: that table, or an ancestor.
-RowEnvelope(String database, SqlCatalog catalog, TableDefinition root, TableDefinition table) {
-this.table = table;
-String schema = catalog.schema(root.schemaOid()).name();
-format = new StoredTable(schema, table).format();
-List<String> names = table.columns().stream().map(TableColumn::name).toList();
-shownColumns = root.columns().stream().mapToInt(column -> names.indexOf(column.name())).toArray();
+    /// The rows are stored in `table`, and shown with the name and columns of `root`: that table,
+    /// or an ancestor.
+    RowEnvelope(String database, SqlCatalog catalog, TableDefinition root, TableDefinition table) {
+        this.table = table;
+        String schema = catalog.schema(root.schemaOid()).name();
+        format = new StoredTable(schema, table).format();
+        List<String> names = table.columns().stream().map(TableColumn::name).toList();
+        shownColumns =
+                root.columns().stream().mapToInt(column -> names.indexOf(column.name())).toArray();
         prefix = StorageKeys.prefix(table.storage().id());
         allColumns.set(0, table.columns().size());
         source =

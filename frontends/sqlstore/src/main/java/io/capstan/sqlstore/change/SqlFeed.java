@@ -1,42 +1,35 @@
 package io.capstan.sqlstore.change;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
-import io.capstan.client.net.Feed;
-import io.capstan.core.Bytes;
 import io.capstan.core.feed.FeedBatch;
-import io.capstan.core.feed.FeedCursor;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.FeedChange;
-import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.table.transaction.PartitionedKeys;
-import io.capstan.sql.table.transaction.StorageKeys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one SQL table as lines of JSON. It follows the database's catalog, and the storage of the table and of all its partitions and inheriting tables.
+/// The changes of one SQL table as lines of JSON. It follows the database's catalog, and the
+/// storage of the table and of all its partitions and inheriting tables.
 ///
 /// Invariants
 /// 1. A change is written with the definition that the table had at its time.
 /// 2. If the table is dropped, restored or gets other storage, all earlier changes are delivered,
-///    no later one is, and the feed ends with `CAP-2103`. So it does if a descendant loses its rows or leaves.
+///    no later one is, and the feed ends with `CAP-2103`. So it does if a descendant loses its rows
+///    or leaves.
 /// 3. A new descendant brings its rows as a first scan, as of the time when it has joined.
 ///
 /// One thread at a time may use it.
@@ -51,24 +44,25 @@ public final class SqlFeed implements AutoCloseable {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
 
     /// Each has polls and buffers of its own. A table with more has no feed.
-private static final int MAX_DESCENDANTS = 1_000;
+    private static final int MAX_DESCENDANTS = 1_000;
 
-private final String database;
+    private final String database;
     private final CatalogFeed catalog;
     private final TableDefinition first;
     private final SqlTableName name;
     private final LongSupplier wallMillis;
     private final CapstanClient client;
-private final FeedOptions options;
+    private final FeedOptions options;
 
-/// By oid, the table's own first.
-private final Map<Integer, StorageFeed> storages = new LinkedHashMap<>();
+    /// By oid, the table's own first.
+    private final Map<Integer, StorageFeed> storages = new LinkedHashMap<>();
 
-/// By storage id, the cursors of descendants that join after the time at which the feed has resumed.
-private final Map<Integer, SqlFeedCursor> unopened = new TreeMap<>();
+    /// By storage id, the cursors of descendants that join after the time at which the feed has
+    /// resumed.
+    private final Map<Integer, SqlFeedCursor> unopened = new TreeMap<>();
 
-/// A commit of the catalog whose new descendants are not all open yet.
-private Optional<HybridTime> unfinishedCommit = Optional.empty();
+    /// A commit of the catalog whose new descendants are not all open yet.
+    private Optional<HybridTime> unfinishedCommit = Optional.empty();
 
     private @Nullable End end;
     private boolean hasEnded;
@@ -93,7 +87,8 @@ private Optional<HybridTime> unfinishedCommit = Optional.empty();
                                                     database,
                                                     name,
                                                     options.startTime().isPresent()));
-                    return new SqlFeed(client, database, catalog, found, options, List.of(), wallMillis);
+                    return new SqlFeed(
+                            client, database, catalog, found, options, List.of(), wallMillis);
                 });
     }
 
@@ -107,8 +102,12 @@ private Optional<HybridTime> unfinishedCommit = Optional.empty();
             LongSupplier wallMillis) {
         SqlTableName name = SqlTableName.parse(table);
         List<SqlFeedCursor> positions = SqlFeedCursor.parseAll(cursor);
-SqlFeedCursor position = positions.getFirst();
-CatalogFeed catalog = openCatalog(client, database, positions.stream().map(SqlFeedCursor::oldestTime).reduce(HybridTime::min));
+        SqlFeedCursor position = positions.getFirst();
+        CatalogFeed catalog =
+                openCatalog(
+                        client,
+                        database,
+                        positions.stream().map(SqlFeedCursor::oldestTime).reduce(HybridTime::min));
         return closingOnFailure(
                 catalog,
                 () -> {
@@ -125,12 +124,7 @@ CatalogFeed catalog = openCatalog(client, database, positions.stream().map(SqlFe
                                                             + name
                                                             + ", or the table was truncated, rewritten or dropped"));
                     return new SqlFeed(
-                            client,
-                            database,
-                            catalog,
-                            found,
-                            options, positions,
-                            wallMillis);
+                            client, database, catalog, found, options, positions, wallMillis);
                 });
     }
 
@@ -139,33 +133,48 @@ CatalogFeed catalog = openCatalog(client, database, positions.stream().map(SqlFe
             String database,
             CatalogFeed catalog,
             TableDefinition table,
-            FeedOptions options, List<SqlFeedCursor> positions,
+            FeedOptions options,
+            List<SqlFeedCursor> positions,
             LongSupplier wallMillis) {
         this.database = database;
         this.catalog = catalog;
         this.wallMillis = wallMillis;
         first = table;
         this.client = client;
-this.options = options;
-name = nameOf(table, catalog.catalog());
-positions.forEach(position -> unopened.put(position.storageId(), position));
-if (!positions.isEmpty()) requireCursorsOfAll();
-try {
-catalogChanged(catalog.startTime(), options);
-if (end != null) throw end.why();
-} catch (RuntimeException e) {
-close();
-throw e;
-}
-}
+        this.options = options;
+        name = nameOf(table, catalog.catalog());
+        positions.forEach(position -> unopened.put(position.storageId(), position));
+        if (!positions.isEmpty()) requireCursorsOfAll();
+        try {
+            catalogChanged(catalog.startTime(), options);
+            if (end != null) throw end.why();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
 
-private void requireCursorsOfAll() {
-List<Integer> stored = catalog.catalog().withDescendants(first).stream().map(table -> table.storage().id()).distinct().sorted().toList();
-List<Integer> followed = unopened.values().stream().filter(position -> !position.rows().startTime().isAfter(catalog.startTime())).map(SqlFeedCursor::storageId).toList();
-if (!stored.equals(followed)) throw ended("the cursor is of other partitions or inheriting tables than " + name + " has");
-}
+    private void requireCursorsOfAll() {
+        List<Integer> stored =
+                catalog.catalog().withDescendants(first).stream()
+                        .map(table -> table.storage().id())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        List<Integer> followed =
+                unopened.values().stream()
+                        .filter(position ->
+                                !position.rows().startTime().isAfter(catalog.startTime()))
+                        .map(SqlFeedCursor::storageId)
+                        .toList();
+        if (!stored.equals(followed))
+            throw ended(
+                    "the cursor is of other partitions or inheriting tables than " + name + " has");
+    }
 
-private static SqlTableName nameOf(TableDefinition table, SqlCatalog in) { return new SqlTableName(in.schema(table.schemaOid()).name(), table.name()); }
+    private static SqlTableName nameOf(TableDefinition table, SqlCatalog in) {
+        return new SqlTableName(in.schema(table.schemaOid()).name(), table.name());
+    }
 
     private static CatalogFeed openCatalog(
             CapstanClient client, String database, Optional<HybridTime> start) {
@@ -199,83 +208,120 @@ private static SqlTableName nameOf(TableDefinition table, SqlCatalog in) { retur
         }
     }
 
-    
-
     /// Waits for changes or a later resolved time, for about `timeout`; the batch may be empty.
     /// Throws a [CapstanException] once the feed has ended.
     public Batch next(Duration timeout) {
         if (end != null && hasEnded) throw end.why();
-awaitAnyBatch(timeout);
-HybridTime latest = HybridTime.ZERO;
-for (StorageFeed each : storages.values()) latest = HybridTime.max(latest, each.receive());
-if (!knowsCatalogUntil(latest, timeout)) return new Batch(List.of(), Optional.empty());
-HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
-List<String> lines = new ArrayList<>();
-storages.values().forEach(each -> each.deliver(last, wallMillis.getAsLong(), lines));
-HybridTime resolved = storages.values().stream().map(StorageFeed::resolved).reduce(last, HybridTime::min);
-hasEnded = resolved.equals(last);
-return new Batch(lines, Optional.of(resolved).filter(time -> time.isAfter(HybridTime.ZERO)));
-}
+        awaitAnyBatch(timeout);
+        HybridTime latest = HybridTime.ZERO;
+        for (StorageFeed each : storages.values()) latest = HybridTime.max(latest, each.receive());
+        if (!knowsCatalogUntil(latest, timeout)) return new Batch(List.of(), Optional.empty());
+        HybridTime last = end == null ? HybridTime.MAX : end.time().previous();
+        List<String> lines = new ArrayList<>();
+        storages.values().forEach(each -> each.deliver(last, wallMillis.getAsLong(), lines));
+        HybridTime resolved =
+                storages.values().stream().map(StorageFeed::resolved).reduce(last, HybridTime::min);
+        hasEnded = resolved.equals(last);
+        return new Batch(
+                lines, Optional.of(resolved).filter(time -> time.isAfter(HybridTime.ZERO)));
+    }
 
-private void awaitAnyBatch(Duration timeout) {
-CompletableFuture<Boolean> any = client.runtime().newFuture();
-var _ = CompletableFuture.anyOf(storages.values().stream().map(each -> each.request(timeout)).toArray(CompletableFuture<?>[]::new)).whenComplete((_, _) -> any.complete(true));
-any.join();
-}
+    private void awaitAnyBatch(Duration timeout) {
+        CompletableFuture<Boolean> any = client.runtime().newFuture();
+        var _ =
+                CompletableFuture.anyOf(
+                                storages.values().stream()
+                                        .map(each -> each.request(timeout))
+                                        .toArray(CompletableFuture<?>[]::new))
+                        .whenComplete((_, _) -> any.complete(true));
+        any.join();
+    }
 
-private boolean knowsCatalogUntil(HybridTime latest, Duration timeout) {
-while (end == null) {
-unfinishedCommit = unfinishedCommit.or(catalog::applyNext);
-if (unfinishedCommit.isPresent()) catalogChanged(unfinishedCommit.get(), options.withFirstScan());
-else if (!latest.isAfter(catalog.resolved())) break;
-else if (!catalog.read(timeout)) return false;
-unfinishedCommit = Optional.empty();
-}
-return true;
-}
+    private boolean knowsCatalogUntil(HybridTime latest, Duration timeout) {
+        while (end == null) {
+            unfinishedCommit = unfinishedCommit.or(catalog::applyNext);
+            if (unfinishedCommit.isPresent())
+                catalogChanged(unfinishedCommit.get(), options.withFirstScan());
+            else if (!latest.isAfter(catalog.resolved())) break;
+            else if (!catalog.read(timeout)) return false;
+            unfinishedCommit = Optional.empty();
+        }
+        return true;
+    }
 
-/// `ofNew`: how the feeds of further storage begin.
-private void catalogChanged(HybridTime time, FeedOptions ofNew) {
-SqlCatalog now = catalog.catalog();
-Map<Integer, TableDefinition> tables = new LinkedHashMap<>();
-if (now.entry(first.oid()).orElse(null) instanceof TableDefinition root)
-now.withDescendants(root).forEach(table -> tables.put(table.oid(), table));
-end = lossOfRows(now, tables).map(SqlFeed::ended).or(() -> refusal(now, tables)).map(why -> new End(time, why)).orElse(null);
-if (end != null) return;
-for (TableDefinition table : tables.values()) {
-StorageFeed feed = storages.computeIfAbsent(table.oid(), _ -> open(now, table, ofNew.withStartTime(time)));
-// Scanned rows have the times of their writes.
-feed.definitions.put(feed.definitions.isEmpty() ? HybridTime.ZERO : time, new RowEnvelope(database, now, now.table(first.oid()), table));
-}
-}
+    /// `ofNew`: how the feeds of further storage begin.
+    private void catalogChanged(HybridTime time, FeedOptions ofNew) {
+        SqlCatalog now = catalog.catalog();
+        Map<Integer, TableDefinition> tables = new LinkedHashMap<>();
+        if (now.entry(first.oid()).orElse(null) instanceof TableDefinition root)
+            now.withDescendants(root).forEach(table -> tables.put(table.oid(), table));
+        end =
+                lossOfRows(now, tables)
+                        .map(SqlFeed::ended)
+                        .or(() -> refusal(now, tables))
+                        .map(why -> new End(time, why))
+                        .orElse(null);
+        if (end != null) return;
+        for (TableDefinition table : tables.values()) {
+            StorageFeed feed =
+                    storages.computeIfAbsent(
+                            table.oid(), _ -> open(now, table, ofNew.withStartTime(time)));
+            // Scanned rows have the times of their writes.
+            feed.definitions.put(
+                    feed.definitions.isEmpty() ? HybridTime.ZERO : time,
+                    new RowEnvelope(database, now, now.table(first.oid()), table));
+        }
+    }
 
-private StorageFeed open(SqlCatalog now, TableDefinition table, FeedOptions ofNew) {
-SqlFeedCursor position = unopened.get(table.storage().id());
-var feed = new StorageFeed(client, nameOf(table, now), table.storage(), position == null ? ofNew : options.withCursor(position.rows()));
-unopened.remove(feed.storageId);
-return feed;
-}
+    private StorageFeed open(SqlCatalog now, TableDefinition table, FeedOptions ofNew) {
+        SqlFeedCursor position = unopened.get(table.storage().id());
+        var feed =
+                new StorageFeed(
+                        client,
+                        nameOf(table, now),
+                        table.storage(),
+                        position == null ? ofNew : options.withCursor(position.rows()));
+        unopened.remove(feed.storageId);
+        return feed;
+    }
 
-/// How rows have left the table without a change that a feed could deliver.
-private Optional<String> lossOfRows(SqlCatalog now, Map<Integer, TableDefinition> tables) {
-if (catalog.isBeingRestored()) return Optional.of("database " + database + " was restored");
-for (Map.Entry<Integer, StorageFeed> each : storages.entrySet()) {
-TableDefinition table = tables.get(each.getKey());
-StorageFeed feed = each.getValue();
-if (table == null) return Optional.of(feed.name + (now.entry(each.getKey()).isEmpty() ? " was dropped" : " is no longer a part of " + name));
-if (table.storage().id() != feed.storageId) return Optional.of(feed.name + " was truncated, or rewritten by ALTER TABLE");
-}
-return Optional.empty();
-}
+    /// How rows have left the table without a change that a feed could deliver.
+    private Optional<String> lossOfRows(SqlCatalog now, Map<Integer, TableDefinition> tables) {
+        if (catalog.isBeingRestored()) return Optional.of("database " + database + " was restored");
+        for (Map.Entry<Integer, StorageFeed> each : storages.entrySet()) {
+            TableDefinition table = tables.get(each.getKey());
+            StorageFeed feed = each.getValue();
+            if (table == null)
+                return Optional.of(
+                        feed.name
+                                + (now.entry(each.getKey()).isEmpty()
+                                        ? " was dropped"
+                                        : " is no longer a part of " + name));
+            if (table.storage().id() != feed.storageId)
+                return Optional.of(feed.name + " was truncated, or rewritten by ALTER TABLE");
+        }
+        return Optional.empty();
+    }
 
-private Optional<CapstanException> refusal(SqlCatalog now, Map<Integer, TableDefinition> tables) {
-Optional<String> why = tables.size() - 1 > MAX_DESCENDANTS
-? Optional.of(name + " has more than " + MAX_DESCENDANTS + " partitions or inheriting tables; follow them one by one")
-: tables.values().stream().filter(table -> !table.storage().keyspace().transactional()).findFirst().map(table -> nameOf(table, now) + " has no feed: without transactions its rows and its definitions have no common order; use replication='raft'");
-return why.map(text -> CapstanException.refused(ErrorCode.FEED_UNSUPPORTED, text));
-}
+    private Optional<CapstanException> refusal(
+            SqlCatalog now, Map<Integer, TableDefinition> tables) {
+        Optional<String> why =
+                tables.size() - 1 > MAX_DESCENDANTS
+                        ? Optional.of(
+                                name
+                                        + " has more than "
+                                        + MAX_DESCENDANTS
+                                        + " partitions or inheriting tables; follow them one by one")
+                        : tables.values().stream()
+                                .filter(table -> !table.storage().keyspace().transactional())
+                                .findFirst()
+                                .map(table ->
+                                        nameOf(table, now)
+                                                + " has no feed: without transactions its rows and its definitions have no common order; use replication='raft'");
+        return why.map(text -> CapstanException.refused(ErrorCode.FEED_UNSUPPORTED, text));
+    }
 
-static CapstanException ended(String why) {
+    static CapstanException ended(String why) {
         return CapstanException.refused(
                 ErrorCode.FEED_ENDED,
                 why + "; to follow the table again, start a new feed with a first scan");
@@ -293,12 +339,18 @@ static CapstanException ended(String why) {
 
     /// The position right after the batches that were delivered so far, for [#resume].
     public String cursor() {
-        return SqlFeedCursor.textOf(Stream.concat(storages.values().stream().map(StorageFeed::cursor), unopened.values().stream()));
+        return SqlFeedCursor.textOf(
+                Stream.concat(
+                        storages.values().stream().map(StorageFeed::cursor),
+                        unopened.values().stream()));
     }
 
     /// Why the feed waits at present; empty if all shards answer.
     public Optional<String> obstacle() {
-        return storages.values().stream().flatMap(each -> each.obstacle().stream()).findFirst().or(catalog::obstacle);
+        return storages.values().stream()
+                .flatMap(each -> each.obstacle().stream())
+                .findFirst()
+                .or(catalog::obstacle);
     }
 
     @Override

@@ -1,99 +1,120 @@
 package io.capstan.sqlstore.change;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import java.util.function.LongSupplier;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.NavigableMap;
-import java.util.List;
-import java.util.ArrayList;
-import java.time.Duration;
-import io.capstan.sql.table.transaction.StorageKeys;
-import io.capstan.sql.table.transaction.PartitionedKeys;
-import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.schema.TableStorage;
-import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.core.time.HybridTime;
-import io.capstan.core.shard.KeyRange;
-import io.capstan.core.request.FeedChange;
-import io.capstan.core.request.ErrorCode;
-import io.capstan.core.feed.FeedOptions;
-import io.capstan.core.feed.FeedCursor;
-import io.capstan.core.feed.FeedBatch;
-import io.capstan.core.Bytes;
-import io.capstan.client.net.Feed;
-import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Feed;
+import io.capstan.core.Bytes;
+import io.capstan.core.feed.FeedBatch;
+import io.capstan.core.feed.FeedOptions;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedChange;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.table.transaction.PartitionedKeys;
+import io.capstan.sql.table.transaction.StorageKeys;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
-/// The changes in the storage of one table, which is that of a [SqlFeed] or a descendant of it. A batch is requested, arrives, and is delivered once the catalog is known up to its time.
+/// The changes in the storage of one table, which is that of a [SqlFeed] or a descendant of it. A
+/// batch is requested, arrives, and is delivered once the catalog is known up to its time.
 final class StorageFeed implements AutoCloseable {
-private record Arrival(FeedBatch batch, SqlFeedCursor after) {}
+    private record Arrival(FeedBatch batch, SqlFeedCursor after) {}
 
-final SqlTableName name;
-final int storageId;
-final NavigableMap<HybridTime, RowEnvelope> definitions = new TreeMap<>();
+    final SqlTableName name;
+    final int storageId;
+    final NavigableMap<HybridTime, RowEnvelope> definitions = new TreeMap<>();
 
-private final Feed rows;
-private SqlFeedCursor delivered;
-private HybridTime resolved = HybridTime.ZERO;
-private @Nullable CompletableFuture<FeedBatch> requested;
-private @Nullable Arrival arrival;
+    private final Feed rows;
+    private SqlFeedCursor delivered;
+    private HybridTime resolved = HybridTime.ZERO;
+    private @Nullable CompletableFuture<FeedBatch> requested;
+    private @Nullable Arrival arrival;
 
-StorageFeed(CapstanClient client, SqlTableName name, TableStorage storage, FeedOptions options) {
-this.name = name;
-storageId = storage.id();
-Bytes prefix = StorageKeys.prefix(storageId);
-KeyRange keys = PartitionedKeys.formatOf(storage.keyspace().name(), storageId).map(PartitionedKeys::range).orElse(new KeyRange(prefix, prefix.prefixEnd()));
-rows = client.watch(storage.keyspace().name(), options.withKeys(keys.from(), keys.until()).withPrevious());
-delivered = new SqlFeedCursor(storageId, rows.cursor());
-}
+    StorageFeed(
+            CapstanClient client, SqlTableName name, TableStorage storage, FeedOptions options) {
+        this.name = name;
+        storageId = storage.id();
+        Bytes prefix = StorageKeys.prefix(storageId);
+        KeyRange keys =
+                PartitionedKeys.formatOf(storage.keyspace().name(), storageId)
+                        .map(PartitionedKeys::range)
+                        .orElse(new KeyRange(prefix, prefix.prefixEnd()));
+        rows =
+                client.watch(
+                        storage.keyspace().name(),
+                        options.withKeys(keys.from(), keys.until()).withPrevious());
+        delivered = new SqlFeedCursor(storageId, rows.cursor());
+    }
 
-/// Completes when the next batch is there.
-CompletableFuture<?> request(Duration timeout) {
-if (requested == null) requested = rows.nextAsync(timeout).toCompletableFuture();
-return requested;
-}
+    /// Completes when the next batch is there.
+    CompletableFuture<?> request(Duration timeout) {
+        if (requested == null) requested = rows.nextAsync(timeout).toCompletableFuture();
+        return requested;
+    }
 
-/// Receives the batch if it is there. Returns up to which time its delivery needs the catalog.
-HybridTime receive() {
-if (requested == null || !requested.isDone()) return HybridTime.ZERO;
-if (arrival == null) arrival = new Arrival(batchOf(requested), new SqlFeedCursor(storageId, rows.cursor()));
-return arrival.batch().changes().stream().map(FeedChange::time).reduce(arrival.after().oldestTime(), HybridTime::max);
-}
+    /// Receives the batch if it is there. Returns up to which time its delivery needs the catalog.
+    HybridTime receive() {
+        if (requested == null || !requested.isDone()) return HybridTime.ZERO;
+        if (arrival == null)
+            arrival = new Arrival(batchOf(requested), new SqlFeedCursor(storageId, rows.cursor()));
+        return arrival.batch().changes().stream()
+                .map(FeedChange::time)
+                .reduce(arrival.after().oldestTime(), HybridTime::max);
+    }
 
-/// The keyspace of a dropped table may go before its feed has reached the end.
-private FeedBatch batchOf(CompletableFuture<FeedBatch> done) {
-try { return done.join(); }
-catch (CompletionException e) {
-if (!(e.getCause() instanceof CapstanException failure)) throw e;
-if (!failure.code().equals(Optional.of(ErrorCode.FEED_ENDED))) throw failure;
-throw SqlFeed.ended("the rows of " + name + " were dropped or renamed, and their last changes may be missing");
-}
-}
+    /// The keyspace of a dropped table may go before its feed has reached the end.
+    private FeedBatch batchOf(CompletableFuture<FeedBatch> done) {
+        try {
+            return done.join();
+        } catch (CompletionException e) {
+            if (!(e.getCause() instanceof CapstanException failure)) throw e;
+            if (!failure.code().equals(Optional.of(ErrorCode.FEED_ENDED))) throw failure;
+            throw SqlFeed.ended(
+                    "the rows of "
+                            + name
+                            + " were dropped or renamed, and their last changes may be missing");
+        }
+    }
 
-/// Adds the received changes up to `last`.
-void deliver(HybridTime last, long wallMillis, List<String> lines) {
-if (arrival == null) return;
-for (FeedChange change : arrival.batch().changes())
-if (!change.time().isAfter(last)) definitions.floorEntry(change.time()).getValue().of(change, wallMillis).ifPresent(lines::add);
-resolved = arrival.batch().resolved().orElse(resolved);
-definitions.headMap(definitions.floorKey(resolved)).clear();
-delivered = arrival.after();
-arrival = null;
-requested = null;
-}
+    /// Adds the received changes up to `last`.
+    void deliver(HybridTime last, long wallMillis, List<String> lines) {
+        if (arrival == null) return;
+        for (FeedChange change : arrival.batch().changes())
+            if (!change.time().isAfter(last))
+                definitions
+                        .floorEntry(change.time())
+                        .getValue()
+                        .of(change, wallMillis)
+                        .ifPresent(lines::add);
+        resolved = arrival.batch().resolved().orElse(resolved);
+        definitions.headMap(definitions.floorKey(resolved)).clear();
+        delivered = arrival.after();
+        arrival = null;
+        requested = null;
+    }
 
-/// [HybridTime#ZERO] until the first scan is over.
-HybridTime resolved() { return resolved; }
+    /// [HybridTime#ZERO] until the first scan is over.
+    HybridTime resolved() {
+        return resolved;
+    }
 
-SqlFeedCursor cursor() { return delivered; }
+    SqlFeedCursor cursor() {
+        return delivered;
+    }
 
-Optional<String> obstacle() { return rows.obstacle(); }
+    Optional<String> obstacle() {
+        return rows.obstacle();
+    }
 
-@Override
-public void close() { rows.close(); }
+    @Override
+    public void close() {
+        rows.close();
+    }
 }

@@ -1,6 +1,5 @@
 package io.capstan.node.control.copy;
 
-import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
@@ -11,6 +10,7 @@ import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -55,7 +55,11 @@ public record CopyRows(Catalog catalog) {
         mutations.add(copy.switchedAt(completeAt).put());
         mutations.add(putOrDelete(Placement.key(target.id()), catalog.row(placement)));
         conditions.addAll(unchanged(DeclaredReplicas.keys(source.id()).toArray(Bytes[]::new)));
-DeclaredReplicas.in(catalog.rows(), source.id()).flatMap(old -> old.afterChoice(source.policy().replicas(), target.policy().replicas())).ifPresent(its -> mutations.add(new Mutation.Put(its.key(target.id()), its.rowValue())));
+        DeclaredReplicas.in(catalog.rows(), source.id())
+                .flatMap(old ->
+                        old.afterChoice(source.policy().replicas(), target.policy().replicas()))
+                .ifPresent(its ->
+                        mutations.add(new Mutation.Put(its.key(target.id()), its.rowValue())));
         mutations.addAll(TableRows.removal(catalog, source.id()));
         mutations.add(new Mutation.Delete(holdKey(copy)));
         return new JobStep.Write(done, conditions, mutations);

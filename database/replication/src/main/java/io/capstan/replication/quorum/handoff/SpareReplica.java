@@ -103,7 +103,7 @@ public final class SpareReplica implements Replica<QuorumMessage> {
     /// Stores a hint and acknowledges it. Sends no answer if it cannot store the hint: the
     /// coordinator then asks another spare.
     private void storeHint(ActorAddress from, long ask, Command.Merge merge) {
-        if (!state.diskLevel.takes(merge) || state.isTooOld(HintLog.coordinatorTime(merge))) return;
+        if (!state.hasRoomFor(merge) || state.isTooOld(HintLog.coordinatorTime(merge))) return;
         hintLog.append(merge)
                 .ifPresent(ticket -> {
                     state.out.sendWhenDurable(ticket, from, new QuorumMessage.WriteAck(ask));

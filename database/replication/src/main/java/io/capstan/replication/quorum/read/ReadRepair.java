@@ -100,7 +100,7 @@ final class ReadRepair {
         Command.Merge merge = new Command.Merge(CoordinatorHints.NO_CLIENT, List.of(), stale);
         state.mark(QuorumMark.READ_REPAIRED);
         if (member.equals(state.self)) {
-            if (!state.diskLevel.takes(merge) || state.isTooOld(reading.startTime)) return;
+            if (!state.hasRoomFor(merge) || state.isTooOld(reading.startTime)) return;
             reading.repairTicket = log.append(merge);
             ownRepairs.add(reading);
             return;

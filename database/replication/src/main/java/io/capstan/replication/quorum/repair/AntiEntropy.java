@@ -205,7 +205,7 @@ public final class AntiEntropy {
         Command.Merge merge =
                 new Command.Merge(
                         CoordinatorHints.NO_CLIENT, mutations.mutations(), mutations.rows());
-        if (!state.diskLevel.takes(merge) || state.isTooOld(mutations.watermark())) return false;
+        if (!state.hasRoomFor(merge) || state.isTooOld(mutations.watermark())) return false;
         if (!log.missingHere(mutations.forgotten()).isEmpty()) {
             state.mark(QuorumMark.MUTATIONS_FORGOTTEN);
             merkleSync.schedule(from.replica());

@@ -1,0 +1,37 @@
+package io.capstan.sqlstore;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.FreeingPuts;
+import io.capstan.core.request.Mutation;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StorageCleaner;
+import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.table.transaction.VersionCopy;
+
+/// Declares those puts of one transaction that DROP, TRUNCATE and the removal of their rows need,
+/// so that a full disk takes them.
+///
+/// Versions, fences and records of garbage always count. The engine's other rows count if the
+/// transaction has given up a catalog entry or storage before.
+final class DroppingWrites {
+    private boolean hasDropped;
+
+    void deleted(Bytes key) {
+        hasDropped |= key.startsWith(StorageKeys.CATALOG_ENTRIES);
+    }
+
+    Mutation put(String keyspace, Bytes key, Bytes value) {
+        var put = new Mutation.Put(key, value);
+        if (!key.startsWith(StoredCatalog.PREFIX) || !KeyspaceNames.belongsToSql(keyspace))
+            return put;
+        hasDropped |= key.startsWith(StorageKeys.GARBAGE);
+        return hasDropped || isCounter(key) ? FreeingPuts.declare(put) : put;
+    }
+
+    private static boolean isCounter(Bytes key) {
+        return VersionCopy.isOriginal(key)
+                || key.equals(StorageKeys.NEXT_ID)
+                || key.equals(StorageCleaner.EPOCH);
+    }
+}
