@@ -39,6 +39,7 @@
     <module>testing/sim</module>
     <module>testing/sqlsim</module>
     <module>testing/gatewaysim</module>
+    <module>testing/operatorsim</module>
     <module>testing/verify</module>
     <module>testing/bench</module>
     <module>testing/mutation</module>
@@ -118,6 +119,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gatewaysim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-operatorsim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-console</artifactId><version>${project.version}</version></dependency>

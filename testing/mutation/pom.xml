@@ -12,7 +12,6 @@
   <artifactId>capstan-mutation</artifactId>
   <name>Capstan mutation: compiles mutants and runs the simulator on them</name>
   <dependencies>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId></dependency>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-gatewaysim</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-operatorsim</artifactId></dependency>
   </dependencies>
 </project>

@@ -99,7 +99,7 @@ public record SqlPlan(
                         level.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(TransactionPlan.parseIsolation(level)),
-                        overrides.reshard(),
+                        overrides.reshard() || overrides.operator().isPresent(),
                         overrides.hasDirectories(),
                         workload.equals(THREE_PHASE_NAME),
                         workload.equals(STAGED_NAME),

@@ -45,7 +45,11 @@ import picocli.CommandLine.Spec;
         description = "Runs simulated clusters with faults, and checks what clients observed.",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = ExitCode.USAGE,
-        subcommands = {SimConsistencyLevelsCommand.class, SimMatrixCommand.class},
+        subcommands = {
+            SimConsistencyLevelsCommand.class,
+            SimMatrixCommand.class,
+            SimOperatorCommand.class
+        },
         footer = {
             "",
             "LIST contains kinds or groups of faults, separated by commas: network, process,",

@@ -2,6 +2,7 @@ package io.capstan.cli.sim;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.mutation.Workloads;
+import io.capstan.operatorsim.OperatorPlan;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;
@@ -16,8 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Spec;
 /// The options that select simulated runs: protocol, seeds, operations, faults, and overrides of
 /// what a seed would choose.
 final class SimOptions {
-    private static final Pattern SEEDS = Pattern.compile("([0-9]{1,15})(?:\\.\\.([0-9]{1,15}))?");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec mixee = CommandSpec.create();
@@ -130,6 +128,11 @@ final class SimOptions {
     private boolean direct;
 
     @Option(
+            names = "--operator",
+            description = "An operator grows, changes, saves, restores and recovers the cluster.")
+    private boolean operator;
+
+    @Option(
             names = "--claim",
             paramLabel = "KEY=VALUE,...",
             description =
@@ -180,17 +183,13 @@ final class SimOptions {
 
     /// The seeds to run, and their faults.
     CampaignOptions campaignOptions() {
-        Matcher range = SEEDS.matcher(seeds);
-        if (!range.matches()) throw usageError("--seeds takes A..B, not '" + seeds + "'");
-        long from = Long.parseLong(range.group(1));
-        long to = range.group(2) == null ? from : Long.parseLong(range.group(2));
-        if (from > to) throw usageError("--seeds " + seeds + " is an empty range");
+        SeedRange range = SeedRange.parse(seeds, mixee.commandLine());
         if (operations < 1) throw usageError("--ops must be at least 1");
         if (jobs < 1) throw usageError("--jobs must be at least 1");
         return new CampaignOptions(
                 protocol().name(),
-                from,
-                to,
+                range.from(),
+                range.to(),
                 operations,
                 faultKinds(),
                 invariantsAreOn(),
@@ -200,15 +199,14 @@ final class SimOptions {
 
     private CampaignOverrides planOverrides() {
         try {
-            CampaignOverrides terms =
-                    Workloads.add(
-                            CampaignOverrides.of(policy, level)
-                                    .withClaim(claim)
-                                    .withAlter(alter)
-                                    .withReshard(reshard)
-                                    .withDirect(direct),
-                            workload,
-                            isolation);
+            CampaignOverrides given =
+                    CampaignOverrides.of(policy, level)
+                            .withClaim(claim)
+                            .withAlter(alter)
+                            .withReshard(reshard)
+                            .withDirect(direct);
+            if (operator) given = given.withOperator(OperatorPlan.beside(protocol, workload));
+            CampaignOverrides terms = Workloads.add(given, workload, isolation);
             terms.check(protocol);
             return terms;
         } catch (IllegalArgumentException e) {

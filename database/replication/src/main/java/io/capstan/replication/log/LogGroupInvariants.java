@@ -112,8 +112,9 @@ public final class LogGroupInvariants<M extends Message> implements GroupInvaria
                 "a commit fell from %s to %s",
                 before.commit,
                 state.commit);
-        for (long index = before.commit + 1; index <= state.commit; index++)
-            checkEntry(id, state, index);
+        // After a recovery, a snapshot skips a billion indexes.
+        long first = Math.max(before.commit + 1, state.log.previousIndex());
+        for (long index = first; index <= state.commit; index++) checkEntry(id, state, index);
         before.commit = state.commit;
     }
 

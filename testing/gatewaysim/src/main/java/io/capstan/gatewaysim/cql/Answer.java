@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a client learns from one statement.
-sealed interface Answer {
+public sealed interface Answer {
     /// All columns of the workload are numbers or booleans; a missing value is null.
     record Rows(List<List<@Nullable Long>> rows) implements Answer {}
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One statement on a connection of its own, in version 4 of the native protocol. It fetches all
 /// pages of the answer.
-final class CqlCall {
+public final class CqlCall {
     static final int UNAVAILABLE = 0x1000;
     static final int OVERLOADED = 0x1001;
     static final int BOOTSTRAPPING = 0x1002;
@@ -35,14 +35,14 @@ final class CqlCall {
     private boolean wasSent;
     private boolean isOver;
 
-    CqlCall(TcpClient connection, Level level, String text, Consumer<Answer> then) {
+    public CqlCall(TcpClient connection, Level level, String text, Consumer<Answer> then) {
         this.connection = connection;
         this.level = level;
         this.text = text;
         this.then = then;
     }
 
-    void start() {
+    public void start() {
         connection.onData(this::received);
         connection.onClose(this::abandon);
         WireWriter options = new WireWriter().u8(0).u8(1);
@@ -51,7 +51,7 @@ final class CqlCall {
         send(STARTUP, options);
     }
 
-    void abandon() {
+    public void abandon() {
         end(
                 wasSent
                         ? new Answer.Unknown("no answer")

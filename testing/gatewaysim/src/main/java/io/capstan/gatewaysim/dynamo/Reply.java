@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a client has got for one request. `status` is 0 if the connection broke.
-record Reply(int status, Json.Obj body) {
-    boolean isDone() {
+public record Reply(int status, Json.Obj body) {
+    public boolean isDone() {
         return status == 200;
     }
 
@@ -17,7 +17,7 @@ record Reply(int status, Json.Obj body) {
     }
 
     /// The name of the error, without its namespace; empty for none.
-    String error() {
+    public String error() {
         String type = text(body, "__type");
         return type.substring(type.indexOf('#') + 1);
     }
@@ -30,21 +30,21 @@ record Reply(int status, Json.Obj body) {
     }
 
     /// The member at the end of the path; null if one is missing.
-    static @Nullable Json at(@Nullable Json json, String... path) {
+    public static @Nullable Json at(@Nullable Json json, String... path) {
         Json found = json;
         for (String name : path) found = found instanceof Json.Obj object ? object.get(name) : null;
         return found;
     }
 
-    static String text(@Nullable Json json, String... path) {
+    public static String text(@Nullable Json json, String... path) {
         return at(json, path) instanceof Json.Str(String value) ? value : "";
     }
 
-    static List<Json> elements(@Nullable Json json, String... path) {
+    public static List<Json> elements(@Nullable Json json, String... path) {
         return at(json, path) instanceof Json.Arr(List<Json> elements) ? elements : List.of();
     }
 
-    static String print(@Nullable Json json) {
+    public static String print(@Nullable Json json) {
         return json == null ? "nothing" : JsonText.print(json).utf8();
     }
 }

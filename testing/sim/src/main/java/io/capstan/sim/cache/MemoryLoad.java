@@ -3,7 +3,6 @@ package io.capstan.sim.cache;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -75,7 +74,7 @@ final class MemoryLoad implements ClientLoad {
         this.run = run;
         world = run.world();
         random = new Randomness(run.config().seed()).stream(MemoryPlan.NAME);
-        List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
+        List<NodeId> nodes = world.contacts();
         for (int i = 0; i < Math.min(CLIENTS, run.config().workload().clients()); i++)
             clients.add(
                     new SimClient(

@@ -8,7 +8,6 @@ import io.capstan.client.Requests;
 import io.capstan.client.cache.NearCacheCore;
 import io.capstan.client.transaction.TransactionPort;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
@@ -72,7 +71,7 @@ final class NearCacheLoad implements ClientLoad {
         world = run.world();
         random = new Randomness(run.config().seed()).stream(NearCachePlan.NAME);
         bound = Duration.ofMillis(4 * run.config().clockErrorMillis() + random.between(400, 2_000));
-        List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
+        List<NodeId> nodes = world.contacts();
         for (int i = 0; i < 2; i++)
             clients.add(
                     new SimClient(

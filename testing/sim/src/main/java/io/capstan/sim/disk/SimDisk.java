@@ -43,6 +43,7 @@ public final class SimDisk implements Disk {
     private long stalledUntil;
     private double slowdown = 1;
     private int syncsToFail;
+    private long reportedFreeBytes = Long.MAX_VALUE;
 
     public SimDisk(DiskProfile profile, DeviceScheduler scheduler, Randomness random) {
         this.profile = profile;
@@ -60,7 +61,7 @@ public final class SimDisk implements Disk {
 
     @Override
     public Space space() {
-        return new Space(Math.max(0, capacity - used), capacity);
+        return new Space(Math.clamp(capacity - used, 0, reportedFreeBytes), capacity);
     }
 
     @Override
@@ -265,6 +266,11 @@ public final class SimDisk implements Disk {
     /// From now on the disk is full.
     public void fill() {
         capacity = used;
+    }
+
+    /// From now on it reports at most so much free space, and still takes writes.
+    public void reportFree(long bytes) {
+        reportedFreeBytes = bytes;
     }
 
     /// The disk has its normal capacity again.

@@ -2,7 +2,6 @@ package io.capstan.sim.feed;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.id.NodeId;
@@ -58,7 +57,7 @@ final class FeedLoad implements ClientLoad {
         WorkloadOptions load = run.config().workload();
         planned = Math.ceilDiv(load.operations(), TransactionLoad.OPERATIONS_PER_TRANSACTION);
         pageBytes = random.chance(0.25) ? Query.MAX_BYTES : (int) random.between(1, 200);
-        List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
+        List<NodeId> nodes = world.contacts();
         for (int i = 0; i < load.clients(); i++) {
             int place = run.config().nodes() + 1 + i;
             SimClient session =

@@ -48,12 +48,17 @@ public final class GatewayNodes {
         }
     }
 
+    /// A node has one gateway of a kind, however many groups of clients use it.
+    private static final class Running {
+        final SortedMap<GatewayKind, SortedMap<Integer, Instance>> byKind = new TreeMap<>();
+    }
+
     private final World world;
     private final GatewayKind kind;
     private final Function<GatewayNode, Gateway> factory;
     private final Randomness random;
     private final Consumer<Throwable> defects;
-    private final SortedMap<Integer, Instance> instances = new TreeMap<>();
+    private final SortedMap<Integer, Instance> instances;
     private boolean isClosed;
 
     /// The first node must have started. `defects` gets what the gateways throw or report.
@@ -68,6 +73,10 @@ public final class GatewayNodes {
         this.factory = factory;
         this.random = random;
         this.defects = defects;
+        instances =
+                world.shared(Running.class, Running::new)
+                        .byKind
+                        .computeIfAbsent(kind, _ -> new TreeMap<>());
         watch();
     }
 

@@ -7,24 +7,24 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sim.trace.TraceDigest;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Checks that every replica of a shard applies the same command with the same outcome at the same
 /// index, even when it applies it again after a crash. Tables without a leader have no such index.
 public final class AgreementCheck {
-    private static final int FIRST_ROOM = 1_024;
+    private static final int BLOCK_ENTRIES = 1_024;
 
     private final ViolationCollector violations;
 
-    /// A shard in memory that begins again skips to an index with other upper bits.
+    /// In blocks, because a recovered shard, or one in memory that begins again, skips many
+    /// indexes.
     private final Map<ShardId, Map<Long, CommandDigests>> shards = new TreeMap<>();
 
     private boolean allowsLostEntries;
 
     private static final class CommandDigests {
-        long[] digests = new long[FIRST_ROOM];
+        final long[] digests = new long[BLOCK_ENTRIES];
     }
 
     public AgreementCheck(ViolationCollector violations) {
@@ -43,10 +43,8 @@ public final class AgreementCheck {
         if (allowsLostEntries && !replica.shard().equals(ShardId.SYSTEM)) return;
         CommandDigests applied =
                 shards.computeIfAbsent(replica.shard(), _ -> new TreeMap<>())
-                        .computeIfAbsent(at.index() >> Integer.SIZE, _ -> new CommandDigests());
-        int index = (int) at.index();
-        if (index >= applied.digests.length)
-            applied.digests = Arrays.copyOf(applied.digests, index * 2);
+                        .computeIfAbsent(at.index() / BLOCK_ENTRIES, _ -> new CommandDigests());
+        int index = (int) (at.index() % BLOCK_ENTRIES);
         long digest = digest(stamp, command, outcome);
         long known = applied.digests[index];
         if (known == 0) applied.digests[index] = digest;
@@ -57,7 +55,7 @@ public final class AgreementCheck {
                             + " applied "
                             + command.tag().id()
                             + " at index "
-                            + index
+                            + at.index()
                             + " with "
                             + outcome
                             + ";\nanother replica, or an earlier time, applied something else there"

@@ -65,6 +65,11 @@ public final class Failovers implements OperationObserver {
         else if (guarantees.policy().has(Trait.LEADER)) durableTables.add(table);
     }
 
+    /// Ids of shards, terms and indexes will be used again.
+    public void forgetShards() {
+        shards.clear();
+    }
+
     private ShardHistory of(ShardId shard) {
         return shards.computeIfAbsent(shard, _ -> new ShardHistory());
     }

@@ -5,11 +5,13 @@ import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Replica;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -24,9 +26,12 @@ public final class ReplicaInvariantCheck {
     }
 
     /// The invariants of one shard, with the message type of its replicas.
-    private record ShardInvariants<M extends Message>(GroupInvariants<M> invariants) {
+    private record ShardInvariants<M extends Message>(
+            GroupInvariants<M> invariants, boolean hasLog) {
         static <M extends Message> ShardInvariants<M> of(ReplicationProtocol<M> protocol) {
-            return new ShardInvariants<>(protocol.groupInvariants());
+            return new ShardInvariants<>(
+                    protocol.groupInvariants(),
+                    new SimulatedProtocol(protocol).has(Trait.ONE_ORDER));
         }
 
         /// All replicas of a shard use the same protocol.
@@ -34,6 +39,12 @@ public final class ReplicaInvariantCheck {
         void stepped(ReplicaId id, Replica<?> replica) {
             invariants.checkAfterStep(id, (Replica<M>) replica);
         }
+    }
+
+    /// A recovery begins the logs anew; replicas without one go on, unless the cluster is a new
+    /// one.
+    public void forget(boolean isNewCluster) {
+        shards.values().removeIf(shard -> isNewCluster || shard.hasLog());
     }
 
     public void stepped(ActorAddress address, Actor<?> actor) {

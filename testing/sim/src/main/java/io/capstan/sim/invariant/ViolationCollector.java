@@ -44,6 +44,9 @@ public final class ViolationCollector {
     /// The shards of a table leave a gap or overlap.
     public static final String BOUNDS = "bounds";
 
+    /// A table does not get the replicas that its owner has asked for.
+    public static final String REPLICAS = "replicas";
+
     /// The system group has a size that it must not have.
     public static final String SYSTEM_GROUP = "system-group";
 
@@ -85,6 +88,7 @@ public final class ViolationCollector {
                     FEED,
                     LEASE,
                     BOUNDS,
+                    REPLICAS,
                     SYSTEM_GROUP,
                     LIVENESS,
                     OVERLOAD,

@@ -2,7 +2,6 @@ package io.capstan.sim.overload;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -39,7 +38,7 @@ final class LoadedCluster {
     LoadedCluster(World world) {
         this.world = world;
         random = new Randomness(world.options().seed()).stream(OverloadPlan.NAME);
-        List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
+        List<NodeId> nodes = world.contacts();
         boolean isDirect = random.nextBoolean();
         for (int i = 1; i <= CLIENTS; i++) {
             Randomness own = random.stream("client" + i);

@@ -2,7 +2,6 @@ package io.capstan.sim.program;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
@@ -53,7 +52,7 @@ final class ProgramLoad implements ClientLoad {
     public void addTable(TableSpec spec, TableId id, Guarantees promised) {
         if (!clients.isEmpty()) return;
         table = id;
-        List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
+        List<NodeId> nodes = world.contacts();
         for (int i = 0; i < run.config().workload().clients(); i++) {
             var session =
                     new SimClient(

@@ -65,9 +65,10 @@ final class FaultInjector {
         this.leaderlessFaults = new LeaderlessFaults(world, admin, clusterChanges, actions);
     }
 
-    void start() {
+    /// All faults come `delayNanos` later than their schedule says.
+    void start(long delayNanos) {
         for (Fault fault : plan.schedule().faults())
-            world.scheduler().at(fault.atNanos(), () -> inject(fault));
+            world.scheduler().at(fault.atNanos() + delayNanos, () -> inject(fault));
     }
 
     /// Injects no further faults.

@@ -89,7 +89,7 @@ public final class RunCounters {
     }
 
     /// Every coverage mark reached so far, in the order in which they were first reached.
-    List<CoverageMark> marksReached() {
+    public List<CoverageMark> marksReached() {
         return List.copyOf(marks.keySet());
     }
 

@@ -45,8 +45,8 @@ final class RunObserver implements WorldObserver, OperationObserver {
     private final TraceHash hash;
     private final Optional<TraceFormatter> lines;
     private final Optional<ReplicaInvariantCheck> replicaInvariants;
-    private final Optional<AgreementCheck> agreement;
-    private final Optional<CommitAgreementCheck> commits;
+    private Optional<AgreementCheck> agreement;
+    private Optional<CommitAgreementCheck> commits;
     private final SortedMap<Integer, NodeObserver> nodes = new TreeMap<>();
     private Predicate<ActorAddress> expectedToStop = address -> false;
     private Optional<AllowedAnomalies> allowedAnomalies = Optional.empty();
@@ -69,6 +69,15 @@ final class RunObserver implements WorldObserver, OperationObserver {
         this.replicaInvariants = replicaInvariants;
         this.agreement = replicaInvariants.map(on -> new AgreementCheck(violations));
         this.commits = replicaInvariants.map(on -> new CommitAgreementCheck(violations));
+    }
+
+    /// Terms and positions in logs will be used again, as after a recovery.
+    void forgetReplicas(boolean isNewCluster) {
+        replicaInvariants.ifPresent(check -> check.forget(isNewCluster));
+        agreement = agreement.map(_ -> new AgreementCheck(violations));
+        commits = commits.map(_ -> new CommitAgreementCheck(violations));
+        failovers.ifPresent(this::expectLosses);
+        failovers.ifPresent(Failovers::forgetShards);
     }
 
     /// Sets which replicas may stop permanently, because a fault damaged their data.

@@ -1,7 +1,6 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.client.ClientOptions;
-import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -17,6 +16,7 @@ import io.capstan.sim.invariant.ReadOriginCheck;
 import io.capstan.sim.invariant.ReplicaInvariantCheck;
 import io.capstan.sim.invariant.SiblingsCheck;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.swarm.FaultScheduleGenerator;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
@@ -30,6 +30,7 @@ import io.capstan.sim.workload.OperationCounts;
 import io.capstan.sim.workload.SimClient;
 import io.capstan.sim.workload.Workload;
 import io.capstan.sim.world.Scheduler;
+import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.sim.world.WorldOptions;
 import java.time.Duration;
@@ -58,6 +59,9 @@ public final class Simulation {
     /// what it lost.
     private static final long RECOVERY_TIMEOUT_NANOS = 90 * SECOND;
 
+    /// An operator has shorter limits for each of its steps.
+    private static final long OPERATOR_TIMEOUT_NANOS = 900 * SECOND;
+
     /// The clients beside those of the workload: the one that administers the cluster.
     private static final int EXTRA_CLIENTS = 1;
 
@@ -80,7 +84,10 @@ public final class Simulation {
     private final List<SimClient> clients = new ArrayList<>();
     private final List<SimClient> readers = new ArrayList<>();
     private final List<SimClient> batchClients = new ArrayList<>();
+    private final Optional<Operator> operator;
     private int tablesMade;
+    private long faultDelayNanos;
+    private boolean isOperatorBusy;
 
     private Simulation(SimulationPlan plan, TraceHash hash, Optional<TraceFormatter> lines) {
         this.plan = plan;
@@ -100,10 +107,11 @@ public final class Simulation {
                         plan.invariants()
                                 ? Optional.of(new ReplicaInvariantCheck(violations))
                                 : Optional.empty());
-        this.world = new World(options(), observer);
+        boolean isOperated = plan.overrides().operator().isPresent();
+        this.world = new World(options(), observer, isOperated ? 1 : config.nodes());
         late.scheduler = world.scheduler();
         Randomness random = new Randomness(plan.seed()).stream("clients");
-        List<NodeId> nodes = world.initialCluster().founders().stream().map(NodeEntry::id).toList();
+        List<NodeId> nodes = world.contacts();
         int settled = 0;
         while (clients.size() < config.workload().clients())
             clients.add(client(settled++, nodes, random));
@@ -183,7 +191,12 @@ public final class Simulation {
                         .isEmpty()) admin.createDirectories();
         if (plan.overrides().hasDirectories())
             resharding.orElseThrow().addDirectories(new DirectoryChanges(run, counters));
-        if (alterations.areWanted() && workload instanceof Workload plain)
+        this.operator =
+                plan.overrides()
+                        .operator()
+                        .map(chosen ->
+                                ((Operator.Plan) chosen).newOperator(run, this::forgetReplicas));
+        if ((alterations.areWanted() || isOperated) && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
         if (config.tables().stream().anyMatch(table -> table.has(Trait.LOSSY_FAILOVER)))
@@ -212,7 +225,8 @@ public final class Simulation {
                 config.workload().clients()
                         + config.workload().readers()
                         + EXTRA_CLIENTS
-                        + batchClientCount(),
+                        + batchClientCount()
+                        + (plan.overrides().operator().isPresent() ? config.nodes() : 0),
                 config.linkProfile(),
                 config.replication(),
                 config.flushAfterBytes(),
@@ -246,6 +260,7 @@ public final class Simulation {
             return simulation.run();
         } finally {
             simulation.workload.close();
+            simulation.operator.ifPresent(Operator::close);
         }
     }
 
@@ -257,6 +272,10 @@ public final class Simulation {
             healed = world.now();
             if (!violations.hasViolation()) recoverAndCheck();
             unknown = linearizability.checkWholeHistory().or(isolation::checkWholeHistory);
+            if (!violations.hasViolation()) {
+                beginOperator(Operator.Stage.AFTER_WORKLOAD);
+                awaitOperator();
+            }
         }
         return new SimulationResult(
                 plan,
@@ -284,6 +303,32 @@ public final class Simulation {
         return !violations.hasViolation();
     }
 
+    private void forgetReplicas() {
+        observer.forgetReplicas(world.nodes().stream().allMatch(SimNode::isWiped));
+    }
+
+    private void beginOperator(Operator.Stage stage) {
+        isOperatorBusy = operator.isPresent();
+        operator.ifPresent(present -> present.begin(stage, () -> isOperatorBusy = false));
+    }
+
+    private boolean awaitOperator() {
+        return awaitOrReport(
+                OPERATOR_TIMEOUT_NANOS,
+                () -> !isOperatorBusy,
+                () -> "the operator has not finished");
+    }
+
+    private boolean startNodes() {
+        if (operator.isEmpty()) {
+            for (int place = 1; place <= config.nodes(); place++)
+                world.startNode(place, "n" + place);
+            return true;
+        }
+        beginOperator(Operator.Stage.BEFORE_WORKLOAD);
+        return awaitOperator();
+    }
+
     private boolean bootstrap() {
         // Clusters of the first and of the newest version must both keep their guarantees.
         if (plan.seed() % 2 == 0
@@ -294,7 +339,7 @@ public final class Simulation {
                 || plan.overrides().direct()
                 || plan.overrides().transactions().isPresent()
                 || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
-        for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);
+        if (!startNodes()) return false;
         for (TableSpec table : config.tables()) {
             admin.createTable(
                     table,
@@ -319,7 +364,10 @@ public final class Simulation {
 
     private void runWorkload() {
         workload.start(config.faultPeriodMillis() * MILLI);
-        faults.start();
+        if (operator.isPresent())
+            faultDelayNanos = world.now() - FaultScheduleGenerator.FIRST_MILLIS * MILLI;
+        faults.start(faultDelayNanos);
+        beginOperator(Operator.Stage.DURING_WORKLOAD);
         String alteredReplicas = plan.overrides().alter().get("replicas");
         if (alteredReplicas != null) liars.tablesAreAlteredTo(Integer.parseInt(alteredReplicas));
         alterations.start(config.tables());
@@ -335,7 +383,7 @@ public final class Simulation {
     private long lastFaultNanos() {
         return plan.schedule().faults().isEmpty()
                 ? 0
-                : plan.schedule().faults().getLast().atNanos();
+                : plan.schedule().faults().getLast().atNanos() + faultDelayNanos;
     }
 
     private void recoverAndCheck() {
@@ -352,10 +400,12 @@ public final class Simulation {
                                 RECOVERY_TIMEOUT_NANOS,
                                 workload::isDone,
                                 () -> "requests were still pending long after all faults had ended")
+                        && awaitOperator()
                         && awaitReplacements()
                         && awaitAlterations()
                         && awaitResharding();
-        if (answered && workload.replacesTables()) answered = learnTablesOfWorkload();
+        if (answered && (workload.replacesTables() || operator.isPresent()))
+            answered = learnTablesOfWorkload();
         if (answered && mustConvergeBeforeLastReads()) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
@@ -421,7 +471,8 @@ public final class Simulation {
 
     /// An external workload creates and drops tables that the administrator has not heard of.
     private boolean learnTablesOfWorkload() {
-        if (!(plan.overrides().transactions().orElse(null) instanceof ExternalWorkload))
+        if (operator.isEmpty()
+                && !(plan.overrides().transactions().orElse(null) instanceof ExternalWorkload))
             return true;
         boolean[] read = new boolean[1];
         admin.readCatalog(succeeded -> read[0] = succeeded);

@@ -52,7 +52,7 @@ public record SimulationPlan(
         return new SimulationPlan(
                 seed,
                 changed,
-                changed.nodes() == config.nodes()
+                changed.nodes() == config.nodes() && planOverrides.operator().isEmpty()
                         ? schedule
                         : FaultScheduleGenerator.generate(changed),
                 invariants,

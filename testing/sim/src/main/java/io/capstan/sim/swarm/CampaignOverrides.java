@@ -31,6 +31,7 @@ import java.util.TreeMap;
 ///   keep the original guarantees, so the altered table must have them too.
 /// - `reshard`: whether shards are split, merged and moved during the run.
 /// - `direct`: whether clients follow the nodes' hints to the leaders.
+/// - `operator`: if present, an operator changes the cluster before, during and after the workload.
 public record CampaignOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
@@ -38,7 +39,8 @@ public record CampaignOverrides(
         Optional<WorkloadPlan> transactions,
         SortedMap<String, String> alter,
         boolean reshard,
-        boolean direct) {
+        boolean direct,
+        Optional<OperatorChoice> operator) {
     /// Overrides nothing.
     public static final CampaignOverrides NONE =
             new CampaignOverrides(
@@ -48,7 +50,8 @@ public record CampaignOverrides(
                     Optional.empty(),
                     new TreeMap<>(),
                     false,
-                    false);
+                    false,
+                    Optional.empty());
 
     private static final String CONSISTENCY_OPTION = "consistency";
 
@@ -70,7 +73,8 @@ public record CampaignOverrides(
                 Optional.empty(),
                 new TreeMap<>(),
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 
     /// Uses these options for every table and this level for every read; an empty text overrides
@@ -83,29 +87,50 @@ public record CampaignOverrides(
     /// The same overrides, with the claim that tables have these options.
     public CampaignOverrides withClaim(String options) {
         return new CampaignOverrides(
-                policy, level, parseOptions(options), transactions, alter, reshard, direct);
+                policy,
+                level,
+                parseOptions(options),
+                transactions,
+                alter,
+                reshard,
+                direct,
+                operator);
     }
 
     /// The same overrides, with tables that are altered to these options and back.
     public CampaignOverrides withAlter(String options) {
         return new CampaignOverrides(
-                policy, level, claim, transactions, parseOptions(options), reshard, direct);
+                policy,
+                level,
+                claim,
+                transactions,
+                parseOptions(options),
+                reshard,
+                direct,
+                operator);
     }
 
     /// The same overrides, with or without splits and merges.
     public CampaignOverrides withReshard(boolean isOn) {
-        return new CampaignOverrides(policy, level, claim, transactions, alter, isOn, direct);
+        return new CampaignOverrides(
+                policy, level, claim, transactions, alter, isOn, direct, operator);
     }
 
     /// The same overrides, with or without clients that go straight to leaders.
     public CampaignOverrides withDirect(boolean isOn) {
-        return new CampaignOverrides(policy, level, claim, transactions, alter, reshard, isOn);
+        return new CampaignOverrides(
+                policy, level, claim, transactions, alter, reshard, isOn, operator);
+    }
+
+    public CampaignOverrides withOperator(OperatorChoice chosen) {
+        return new CampaignOverrides(
+                policy, level, claim, transactions, alter, reshard, direct, Optional.of(chosen));
     }
 
     /// The same overrides, with every read at this level.
     public CampaignOverrides withLevel(Consistency all) {
         return new CampaignOverrides(
-                policy, Optional.of(all), claim, transactions, alter, reshard, direct);
+                policy, Optional.of(all), claim, transactions, alter, reshard, direct, operator);
     }
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
@@ -118,7 +143,7 @@ public record CampaignOverrides(
     /// The same overrides with this workload.
     public CampaignOverrides withWorkload(WorkloadPlan workload) {
         return new CampaignOverrides(
-                policy, level, claim, Optional.of(workload), alter, reshard, direct);
+                policy, level, claim, Optional.of(workload), alter, reshard, direct, operator);
     }
 
     /// Whether the policy is `partitioning=directory`: all tables with a log are directory tables,
@@ -129,7 +154,8 @@ public record CampaignOverrides(
 
     /// Whether the workload allows faults of this kind.
     public boolean tolerates(FaultKind kind) {
-        return transactions.map(workload -> workload.tolerates(kind)).orElse(true);
+        return transactions.map(workload -> workload.tolerates(kind)).orElse(true)
+                && operator.map(chosen -> chosen.tolerates(kind)).orElse(true);
     }
 
     /// The level that all transactions must satisfy instead of their own, if any.
@@ -219,7 +245,8 @@ public record CampaignOverrides(
     }
 
     /// The generated configuration with these overrides.
-    public SimulationConfig applyTo(SimulationConfig drawn) {
+    public SimulationConfig applyTo(SimulationConfig generated) {
+        SimulationConfig drawn = operator.map(chosen -> chosen.adjust(generated)).orElse(generated);
         if (transactions.isPresent()) {
             SimulationConfig with = transactions.get().adjust(drawn.with(tablesOfWorkload(drawn)));
             return hasDirectories() ? with.with(someByRange(with)) : with;
@@ -294,6 +321,7 @@ public record CampaignOverrides(
         if (!alter.isEmpty()) words.add("--alter '" + text(alter) + "'");
         if (reshard) words.add("--reshard");
         if (direct) words.add("--direct");
+        if (operator.isPresent()) words.add("--operator");
         return String.join(" ", words);
     }
 

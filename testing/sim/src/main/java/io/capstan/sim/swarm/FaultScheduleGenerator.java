@@ -18,7 +18,7 @@ public final class FaultScheduleGenerator {
     private static final long MICRO = 1_000;
 
     /// The earliest time of a fault: by then the cluster is bootstrapped and its tables exist.
-    private static final long FIRST_MILLIS = 6_000;
+    public static final long FIRST_MILLIS = 6_000;
 
     /// The mean time between two changes of the cluster.
     private static final long CHANGE_GAP_MILLIS = 2_000;

@@ -74,7 +74,8 @@ public final class NodeDevices {
         return copy;
     }
 
-    void restore(FolderCopy copy) {
+    /// The devices durably hold this and nothing else.
+    public void restore(FolderCopy copy) {
         disk.replaceAll(copy.files());
         store.replaceAll(copy.rows());
     }

@@ -56,6 +56,7 @@ public final class SimNode implements Endpoint {
     private int incarnation;
     private long serviceNanos;
     private boolean wiped;
+    private boolean isSwitchedOff;
     private boolean removalExpected;
     private List<String> joinAddresses = List.of();
     private boolean folderIsCopy;
@@ -168,7 +169,7 @@ public final class SimNode implements Endpoint {
 
     /// Starts the process, which recovers from its devices.
     public void start() {
-        if (isUp() || wiped) return;
+        if (isUp() || wiped || isSwitchedOff) return;
         if (hasServed()) folderIsCopy = false;
         if (restored != null) restoreFolder(restored);
         clock.resume();
@@ -307,6 +308,17 @@ public final class SimNode implements Endpoint {
         if (kind == FaultKind.TORN_WRITE ? lost : working) countFault(kind);
         world.logEvent(place, "crashed (" + kind.word() + ")");
         if (downNanos != Long.MAX_VALUE) world.scheduler().at(world.now() + downNanos, this::start);
+    }
+
+    /// Crashes the process. Nothing but [#switchOn] starts it again.
+    public void switchOff() {
+        isSwitchedOff = true;
+        crash(FaultKind.CRASH, 0, Long.MAX_VALUE);
+    }
+
+    public void switchOn() {
+        isSwitchedOff = false;
+        start();
     }
 
     /// The node is lost together with its disk.

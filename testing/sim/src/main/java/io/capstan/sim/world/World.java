@@ -20,11 +20,15 @@ import io.capstan.sim.network.FrameInFlight;
 import io.capstan.sim.network.NetworkFaults;
 import io.capstan.sim.network.SimNetwork;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// One simulated world: virtual time, a network, nodes in the places 1 to n, and clients in the
@@ -51,7 +55,8 @@ public final class World {
     private final WorldObserver observer;
     private final SimNetwork network;
     private final NetworkFaults networkFaults;
-    private final InitialCluster initialCluster;
+    private InitialCluster initialCluster;
+    private final Map<Class<?>, Object> shared = new LinkedHashMap<>();
     private final @Nullable SimNode[] nodes;
     private final List<NodeDevices> devices = new ArrayList<>();
     private final @Nullable Endpoint[] endpoints;
@@ -93,6 +98,23 @@ public final class World {
         for (int place = 1; place <= nodes; place++)
             founders.add(new NodeEntry(new NodeId(place), "n" + place, ADDRESS_PREFIX + place));
         return new InitialCluster(new ClusterId(1), founders);
+    }
+
+    /// The next nodes found another cluster. All present ones must have been wiped.
+    public void beginNewCluster() {
+        initialCluster =
+                new InitialCluster(
+                        new ClusterId(initialCluster.id().value() + 1), initialCluster.founders());
+    }
+
+    /// What clients know the nodes by, one for each place.
+    public List<NodeId> contacts() {
+        return IntStream.rangeClosed(1, options.nodes()).mapToObj(NodeId::new).toList();
+    }
+
+    /// The one object of this type that all parts of a run share.
+    public <T> T shared(Class<T> type, Supplier<T> first) {
+        return type.cast(shared.computeIfAbsent(type, _ -> first.get()));
     }
 
     static int placeOf(String address) {

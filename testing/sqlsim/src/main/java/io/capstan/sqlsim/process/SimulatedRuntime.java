@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A thread that waits for a future passes control back to the simulator, and an event resumes it.
 /// That event sometimes comes late, as on a machine that is short of processor time.
-final class SimulatedRuntime implements ClientRuntime {
+public final class SimulatedRuntime implements ClientRuntime {
     private static final long MAX_STALL_NANOS = 2_500_000_000L;
     private static final long NO_TIMEOUT = Long.MAX_VALUE;
 
@@ -36,7 +36,7 @@ final class SimulatedRuntime implements ClientRuntime {
     private long pausedUntilNanos;
     private boolean ended;
 
-    SimulatedRuntime(
+    public SimulatedRuntime(
             Scheduler scheduler, SimClock clock, Randomness random, Consumer<Throwable> onFailure) {
         this.scheduler = scheduler;
         this.clock = clock;
@@ -44,14 +44,14 @@ final class SimulatedRuntime implements ClientRuntime {
         this.onFailure = onFailure;
     }
 
-    void startThread(double stallChance, Runnable work, Runnable then) {
+    public void startThread(double stallChance, Runnable work, Runnable then) {
         var thread = new SimulatedThread(work, onFailure, then);
         threads.put(thread, stallChance);
         execute(() -> resume(thread));
     }
 
     /// Ends all threads where they wait. Their `finally` blocks run, but cannot wait or send.
-    void end() {
+    public void end() {
         ended = true;
         threads.keySet().forEach(SimulatedThread::markKilled);
         List.copyOf(threads.keySet()).forEach(this::resume);

@@ -1,0 +1,143 @@
+package io.capstan.operatorsim.application;
+
+import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.operatorsim.cluster.Failure;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A SQL table in a database of its own. With transactions it has an index, which `CHECK DATABASE`
+/// checks too.
+///
+/// @param clause what follows the columns in `CREATE TABLE`
+record SqlTable(Cluster cluster, String name, String clause) implements Application {
+    private static final String DATABASE = "shop";
+    private static final String WORKLOAD_DATABASE = "capstan";
+
+    private boolean hasIndex() {
+        return !clause.contains("quorum");
+    }
+
+    @Override
+    public void create() {
+        if (executeIn("postgres", "SELECT 1 FROM pg_database WHERE datname = '" + DATABASE + "'")
+                .isEmpty()) executeIn("postgres", "CREATE DATABASE " + DATABASE);
+        execute("CREATE TABLE IF NOT EXISTS # (k int PRIMARY KEY, v bigint) " + clause);
+        if (clause.startsWith("PARTITION"))
+            for (int part = 0; part < 2; part++)
+                execute(
+                        "CREATE TABLE IF NOT EXISTS #_"
+                                + part
+                                + " PARTITION OF # FOR VALUES WITH (MODULUS 2, REMAINDER "
+                                + part
+                                + ")");
+        if (hasIndex()) execute("CREATE INDEX IF NOT EXISTS #_v ON # (v)");
+    }
+
+    @Override
+    public boolean uses(String table) {
+        return table.startsWith("sql." + DATABASE + (clause.startsWith("WITH") ? "." : ""));
+    }
+
+    @Override
+    public boolean hasExpiry() {
+        return false;
+    }
+
+    @Override
+    public void put(int key, long value, int ttlSeconds) {
+        execute(
+                "INSERT INTO # VALUES ("
+                        + key
+                        + ", "
+                        + value
+                        + ") ON CONFLICT (k) DO UPDATE SET v = excluded.v");
+    }
+
+    @Override
+    public void delete(int key) {
+        execute("DELETE FROM # WHERE k = " + key);
+    }
+
+    @Override
+    public SortedMap<Integer, Item> read() {
+        SortedMap<Integer, Item> rows = new TreeMap<>();
+        select("").forEach((key, value) -> rows.put(key, new Item(value, Item.NEVER)));
+        return rows;
+    }
+
+    @Override
+    public List<SortedMap<Integer, Long>> readIndexes() {
+        List<List<String>> problems = execute("CHECK DATABASE");
+        Failure.unless(problems.isEmpty(), problems::toString);
+        return hasIndex()
+                ? List.of(select(" WHERE v BETWEEN 0 AND 1000000 ORDER BY v"))
+                : List.of();
+    }
+
+    private SortedMap<Integer, Long> select(String condition) {
+        SortedMap<Integer, Long> values = new TreeMap<>();
+        for (List<String> row : execute("SELECT k, v FROM #" + condition))
+            values.put(Integer.valueOf(row.getFirst()), Long.valueOf(row.getLast()));
+        return values;
+    }
+
+    @Override
+    public List<String> readWorkload() {
+        List<String> lines = new ArrayList<>();
+        for (List<String> table :
+                executeIn(
+                        WORKLOAD_DATABASE,
+                        "SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY 1"))
+            lines.add(
+                    table
+                            + " "
+                            + executeIn(
+                                    WORKLOAD_DATABASE,
+                                    "SELECT t::text FROM " + table.getFirst() + " t ORDER BY 1"));
+        lines.add(executeIn(WORKLOAD_DATABASE, "CHECK DATABASE").toString());
+        return lines;
+    }
+
+    @Override
+    public void drop() {
+        execute("DROP TABLE IF EXISTS #");
+    }
+
+    @Override
+    public Map<String, Integer> replicasByRegion(int total) {
+        return clause.contains("region=eu") ? Map.of("eu", total) : Map.of();
+    }
+
+    @Override
+    public void repairAfterRecovery() {
+        if (hasIndex()) execute("REINDEX DATABASE " + DATABASE);
+    }
+
+    @Override
+    public Optional<Follower> follower() {
+        return Optional.of(new SqlFollower(cluster, DATABASE, name));
+    }
+
+    /// `#` stands for the table.
+    private List<List<String>> execute(String sql) {
+        return executeIn(DATABASE, sql.replace("#", name));
+    }
+
+    /// A default snapshot may lack what another node has just committed.
+    private List<List<String>> executeIn(String database, String sql) {
+        return cluster.call(process -> {
+            var connection = new SqlConnection(process, database, 0, false, _ -> {});
+            try {
+                if (hasIndex()) connection.execute("SET capstan.consistency = linearizable");
+                return connection.execute(sql).rows();
+            } finally {
+                connection.close();
+            }
+        });
+    }
+}

@@ -1,0 +1,62 @@
+package io.capstan.operatorsim.law;
+
+import io.capstan.operatorsim.application.Application;
+import io.capstan.operatorsim.application.Follower;
+import io.capstan.operatorsim.cluster.Failure;
+import io.capstan.operatorsim.cluster.Refusal;
+import io.capstan.operatorsim.cluster.Threads;
+import io.capstan.sim.invariant.ViolationCollector;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// What a follower of an application's changes has made of them. If its position is refused, it
+/// begins anew.
+///
+/// Law: a position is refused only if the table's history was broken after the follower began
+/// (`feed`).
+public final class Mirror {
+    private final Threads threads;
+    private final Application application;
+    private final SortedMap<Integer, Long> rows = new TreeMap<>();
+    private Optional<Follower> follower;
+    private boolean mayBeRefused;
+    private boolean isHistoryBreaking;
+
+    Mirror(Threads threads, Application application) {
+        this.threads = threads;
+        this.application = application;
+        follower = application.follower();
+    }
+
+    public void allowRefusal() {
+        mayBeRefused = true;
+    }
+
+    /// While it is, also a new follower may be refused.
+    public void setHistoryBreaking(boolean isBreaking) {
+        isHistoryBreaking = isBreaking;
+        mayBeRefused = true;
+    }
+
+    /// Empty if the table offers no changes.
+    public Optional<SortedMap<Integer, Long>> advance() {
+        try {
+            follower.flatMap(present -> present.advance(rows)).ifPresent(this::beginAnew);
+        } catch (Refusal _) {
+            return Optional.empty();
+        }
+        return follower.map(_ -> rows);
+    }
+
+    private void beginAnew(String refusal) {
+        threads.require(
+                mayBeRefused,
+                ViolationCollector.FEED,
+                () -> "a follower was refused although the history is whole: " + refusal);
+        mayBeRefused = isHistoryBreaking;
+        rows.clear();
+        follower = application.follower();
+        throw new Failure("the follower begins anew: " + refusal);
+    }
+}

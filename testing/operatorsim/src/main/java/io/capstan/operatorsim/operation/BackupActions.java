@@ -1,0 +1,223 @@
+package io.capstan.operatorsim.operation;
+
+import io.capstan.backup.cluster.SavedUsers;
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.store.BackupLocation;
+import io.capstan.node.Protocols;
+import io.capstan.operatorsim.application.Kind;
+import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.operatorsim.cluster.Failure;
+import io.capstan.operatorsim.cluster.Threads;
+import io.capstan.operatorsim.law.Clients;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.world.SimNode;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Runs the product's jobs for backups and restores. Each action returns whether it has taken
+/// effect.
+public final class BackupActions {
+    /// Each key has a state in it that it had between the two times.
+    private record Backup(Manifest manifest, long fromMillis, long toMillis) {}
+
+    private final Subject subject;
+    private final Cluster cluster;
+    private final Threads threads;
+    private final Clients clients;
+    private final Runnable forgetReplicas;
+    private final BackupLocation files = new MemoryLocation();
+    private Optional<Manifest> latest = Optional.empty();
+
+    /// Those that were taken since the history was last broken.
+    private final List<Backup> restorable = new ArrayList<>();
+
+    public BackupActions(Subject subject, Runnable forgetReplicas) {
+        this.subject = subject;
+        this.forgetReplicas = forgetReplicas;
+        cluster = subject.cluster;
+        threads = subject.threads;
+        clients = subject.clients;
+    }
+
+    public boolean backUp() {
+        return save().manifest().rows() > 0;
+    }
+
+    public boolean backUpWithNodeDown() {
+        SimNode node = subject.anyHolder();
+        node.switchOff();
+
+        boolean hasRows = backUp();
+        node.switchOn();
+        return hasRows;
+    }
+
+    /// Half of the backups are incremental. One that reports a gap may lack writes that only one
+    /// replica had.
+    private Backup save() {
+        Optional<Manifest> since = latest.filter(_ -> subject.random.nextBoolean());
+        Backup backup =
+                threads.get(
+                        "a backup",
+                        () -> {
+                            long from = threads.nowMillis();
+                            List<String> notices = new ArrayList<>();
+                            Manifest manifest =
+                                    cluster.call(process ->
+                                            new BackupJob(
+                                                            process.client(),
+                                                            files,
+                                                            new Progress(0, notices::add))
+                                                    .run(
+                                                            TableSelection.ALL,
+                                                            since,
+                                                            Optional.empty()));
+                            threads.trace("has saved " + manifest.rows() + " rows " + notices);
+                            boolean mayLack =
+                                    subject.kind.promise() == Kind.Promise.KEPT
+                                            && notices.stream()
+                                                    .anyMatch(notice -> notice.contains("orders"));
+                            return new Backup(manifest, mayLack ? 0 : from, threads.nowMillis());
+                        });
+        latest = Optional.of(backup.manifest());
+        restorable.add(backup);
+        return backup;
+    }
+
+    /// Takes the application back to one of the backups.
+    public boolean restore() {
+        if (restorable.isEmpty()) save();
+        Backup backup = subject.random.pick(restorable);
+        moveOn();
+        List<SavedTable> saved = backup.manifest().tables();
+        List<String> groups =
+                saved.stream()
+                        .filter(table -> subject.application.uses(table.name()))
+                        .map(SavedTable::groupName)
+                        .map(TableSelection::nameFor)
+                        .toList();
+        subject.perhapsCrashWithin(1_000);
+        restore(
+                saved.stream()
+                        .filter(table -> groups.contains(TableSelection.nameFor(table.groupName())))
+                        .toList(),
+                true);
+        resumeFrom(backup, "after a restore");
+        return true;
+    }
+
+    void forgetBackups() {
+        restorable.clear();
+    }
+
+    /// The follower gets ahead of the backup, so that its position belongs to a history that will
+    /// be lost.
+    private void moveOn() {
+        clients.write(4);
+        clients.audit("before a restore");
+    }
+
+    private void restore(List<SavedTable> tables, boolean replaces) {
+        var options =
+                new RestoreOptions(
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        replaces,
+                        false,
+                        Protocols.REGISTRY);
+        threads.retry(
+                "a restore",
+                () ->
+                        cluster.run(client ->
+                                RestoreJob.prepare(
+                                                client,
+                                                files,
+                                                tables,
+                                                options,
+                                                new Progress(0, threads::trace))
+                                        .run()));
+    }
+
+    /// The writes come first, so that they would use the follower's position again.
+    private void resumeFrom(Backup backup, String when) {
+        clients.rewind(backup.fromMillis(), backup.toMillis());
+        forgetBackups();
+        clients.write(8);
+        clients.audit(when);
+        subject.awaitReplicas();
+    }
+
+    /// The cluster is lost, and a new one gets its last backup.
+    public boolean moveToNewCluster() {
+        if (subject.kind.promise() == Kind.Promise.NONE) {
+            clients.stop();
+            threads.sleep(Recoveries.SPREAD_MILLIS);
+        }
+        SortedMap<Integer, Long> rows =
+                subject.kind.promise() == Kind.Promise.NONE
+                        ? threads.get("reading the table", clients::lastingRows)
+                        : new TreeMap<>();
+        List<String> workload = threads.get("reading the workload's tables", this::readWorkload);
+        Backup backup = save();
+        moveOn();
+        replaceCluster();
+        if (subject.kind.promise() != Kind.Promise.NONE) subject.perhapsCrashWithin(2_000);
+        restore(
+                backup.manifest().tables().stream()
+                        .filter(table -> !table.name().equals(SavedUsers.TABLE.name()))
+                        .toList(),
+                false);
+        threads.eventually(
+                ViolationCollector.LOST_WRITE,
+                "comparing the clusters",
+                () -> {
+                    if (!rows.isEmpty()) clients.requireRows(rows);
+                    List<String> restored = readWorkload();
+                    Failure.unless(
+                            restored.equals(workload),
+                            () ->
+                                    "only the old one has "
+                                            + without(workload, restored)
+                                            + ", and only the new one "
+                                            + without(restored, workload));
+                });
+        resumeFrom(backup, "in a new cluster");
+        clients.awaitExpiries();
+        new PlainTables(subject).writeToEach();
+        return true;
+    }
+
+    private static List<String> without(List<String> lines, List<String> others) {
+        return lines.stream().filter(line -> !others.contains(line)).toList();
+    }
+
+    private List<String> readWorkload() {
+        return Stream.concat(
+                        subject.application.readWorkload().stream(),
+                        new PlainTables(subject).read().stream())
+                .toList();
+    }
+
+    private void replaceCluster() {
+        cluster.machines.all().forEach(SimNode::wipe);
+        threads.sleep(Recoveries.DOWNTIME_MILLIS);
+        cluster.world.beginNewCluster();
+        forgetReplicas.run();
+        NodeActions nodes = new NodeActions(subject);
+        nodes.found();
+        nodes.addNodes(cluster.machines.places());
+    }
+}

@@ -1,0 +1,170 @@
+package io.capstan.operatorsim.operation;
+
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.Jobs;
+import io.capstan.operatorsim.application.Kind;
+import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.operatorsim.cluster.Failure;
+import io.capstan.operatorsim.cluster.Machines;
+import io.capstan.operatorsim.cluster.Refusal;
+import io.capstan.operatorsim.cluster.Threads;
+import io.capstan.sim.swarm.CampaignOverrides;
+import io.capstan.sim.world.SimNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Adds, drains, heals and replaces nodes. Each action returns whether it has taken effect.
+public final class NodeActions {
+    /// Beside other actions a drain or a healing may have to wait for long; then it is given up.
+    private static final long PATIENCE_MILLIS = 25_000;
+
+    private final Subject subject;
+    private final Cluster cluster;
+    private final Threads threads;
+
+    public NodeActions(Subject subject) {
+        this.subject = subject;
+        cluster = subject.cluster;
+        threads = subject.threads;
+    }
+
+    /// Starts the first node, with the automation of a real cluster and without its delays.
+    public void found() {
+        cluster.machines.startFounder();
+        cluster.set("balancing=on,healing=on,balance.delay=1s,balance.max_moves=4");
+    }
+
+    void addNodes(int lastPlace) {
+        cluster.machines.fill(lastPlace);
+        threads.retry(
+                "adding nodes",
+                () -> {
+                    Catalog catalog = cluster.catalog();
+                    Localities known = Localities.in(catalog.rows());
+                    Failure.unless(
+                            cluster.machines.all().stream()
+                                    .noneMatch(node -> known.of(node.id()).isNone()),
+                            () -> "not all have joined");
+                });
+    }
+
+    /// New nodes get votes, and tables their replicas, after ten minutes or once a table has three
+    /// replicas. This saves the wait.
+    void hastenGrowth() {
+        threads.retry(
+                "creating a table of three replicas",
+                () -> {
+                    Optional<TableEntry> table = cluster.catalog().table("three");
+                    if (table.isEmpty())
+                        cluster.run(client ->
+                                client.createTable(
+                                        "three",
+                                        CampaignOverrides.parseOptions("replicas=3,shards=1")));
+                    else if (table.get().policy().replicas() < 3)
+                        cluster.run(client -> client.alterTable("three", Map.of("replicas", "3")));
+                });
+    }
+
+    /// Creates the application on one node if it can be, and adds as many nodes as it has replicas.
+    public boolean grow() {
+        try {
+            create();
+        } catch (Refusal refusal) {
+            addNodes(Machines.PLACE_IN_US);
+            create();
+            throw refusal;
+        }
+        subject.perhapsCrashWithin(3_000);
+        addNodes(subject.kind.replicas());
+        hastenGrowth();
+        subject.awaitReplicas();
+        return true;
+    }
+
+    private void create() {
+        threads.retry("creating the table", subject.application::create);
+        subject.clients.write(6);
+        subject.clients.start();
+    }
+
+    /// The balancer gets some time to move replicas to where they must not be.
+    public boolean addRegion() {
+        subject.perhapsCrashWithin(3_000);
+        addNodes(cluster.machines.places());
+        subject.threads.retry("using the new region", subject.application::regionAdded);
+        threads.sleep(3_000);
+        subject.awaitReplicas();
+        return true;
+    }
+
+    public boolean drain() {
+        SimNode node = subject.anyHolder();
+        try {
+            return threads.attempt(() ->
+                    cluster.run(client ->
+                            new ClusterJobs(client).start(new AdminOperation.DrainNode(node.id()))))
+                    && awaitEmpty(node);
+        } finally {
+            undrain(node);
+        }
+    }
+
+    private void undrain(SimNode node) {
+        threads.retry(
+                "ending a drain",
+                () -> cluster.run(client -> new ClusterJobs(client).undrain(node.id())));
+    }
+
+    public boolean heal() {
+        SimNode node = subject.anyHolder();
+        cluster.set("node.replace_after=1s");
+        node.switchOff();
+        try {
+            return awaitEmpty(node);
+        } finally {
+            node.switchOn();
+            cluster.set("node.replace_after=10m");
+        }
+    }
+
+    private boolean awaitEmpty(SimNode node) {
+        for (long end = threads.nowMillis() + PATIENCE_MILLIS; threads.nowMillis() < end; ) {
+            threads.sleep(500);
+            Catalog catalog = cluster.catalog();
+            if (!subject.hasRowsOn(catalog, node)) return true;
+            List<Job> jobs = Jobs.unfinished(catalog);
+            if (jobs.size() == 1 && jobs.getFirst().needsDecision())
+                throw new Refusal(jobs.getFirst().detail());
+        }
+        return false;
+    }
+
+    /// A node is lost with its disk; a new one joins, and the lost one is removed.
+    public boolean replace() {
+        if (subject.kind.promise() == Kind.Promise.KEPT) {
+            subject.clients.stop();
+            threads.sleep(Recoveries.SPREAD_MILLIS);
+        }
+        subject.awaitJobs();
+        SimNode lost = subject.anyHolder();
+        lost.wipe();
+        addNodes(cluster.machines.places());
+        subject.clients.start();
+        threads.retry(
+                "removing " + lost.name(),
+                () -> {
+                    Catalog catalog = cluster.catalog();
+                    if (catalog.isRemoved(lost.id())) return;
+                    cluster.run(client -> client.removeNode(lost.id()));
+                    throw new Failure("the job runs: " + catalog.jobOn(lost.id()));
+                });
+        subject.awaitReplicas();
+        return true;
+    }
+}

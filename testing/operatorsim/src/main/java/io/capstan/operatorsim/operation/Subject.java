@@ -1,0 +1,146 @@
+package io.capstan.operatorsim.operation;
+
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.Jobs;
+import io.capstan.operatorsim.application.Application;
+import io.capstan.operatorsim.application.Kind;
+import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.operatorsim.cluster.Failure;
+import io.capstan.operatorsim.cluster.Machines;
+import io.capstan.operatorsim.cluster.Refusal;
+import io.capstan.operatorsim.cluster.Threads;
+import io.capstan.operatorsim.law.Clients;
+import io.capstan.operatorsim.law.DeclaredReplicas;
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.world.SimNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// What the actions of one run work on: a cluster with one application and its clients.
+public final class Subject {
+    public final Cluster cluster;
+    public final Clients clients;
+    final Threads threads;
+    final Randomness random;
+    public final Kind kind;
+    final Application application;
+
+    private final ExternalWorkload.Run run;
+
+    public Subject(ExternalWorkload.Run run, Kind kind) {
+        this.run = run;
+        this.kind = kind;
+        cluster = new Cluster(run, kind.workload().equals("sql"));
+        threads = cluster.threads;
+        random = cluster.random;
+        application = kind.factory().apply(cluster, "orders");
+        clients = new Clients(cluster, application, kind.promise());
+    }
+
+    /// Fills the action's cell if `steps` says that it has taken effect, or is refused.
+    public void perform(Action action, BooleanSupplier steps) {
+        threads.trace("begins: " + action.title());
+        try {
+            if (steps.getAsBoolean()) record(action, Optional.empty());
+        } catch (Refusal refusal) {
+            record(action, Optional.of(refusal.reason()));
+        }
+        for (SimNode node : cluster.machines.running())
+            threads.require(
+                    node.host().appliedPeaks().areWithinLimit(),
+                    ViolationCollector.REPLICA_INVARIANT,
+                    () ->
+                            "a turn of "
+                                    + node.name()
+                                    + " has applied too much: "
+                                    + node.host().appliedPeaks());
+    }
+
+    void record(Action action, Optional<String> refusal) {
+        threads.trace(
+                "ends: "
+                        + action.title()
+                        + refusal.map(reason -> ", refused: " + reason).orElse(""));
+        run.marks().accept(new Cell(kind.name(), action, refusal));
+    }
+
+    /// Scheduled faults occur only beside the workload; this brings crashes to the other actions.
+    void perhapsCrashWithin(int millis) {
+        if (!run.config().faultKinds().contains(FaultKind.CRASH) || random.nextBoolean()) return;
+        SimNode node = random.pick(cluster.machines.all());
+        threads.after(
+                Duration.ofMillis(random.below(millis)),
+                () ->
+                        node.crash(
+                                FaultKind.CRASH,
+                                random.below(12),
+                                Duration.ofMillis(random.between(10, 1_500)).toNanos()));
+    }
+
+    List<TableEntry> tables(Catalog catalog) {
+        return Cluster.tablesIn(catalog).stream()
+                .filter(table -> application.uses(table.name()))
+                .sorted(Comparator.comparing(TableEntry::name))
+                .toList();
+    }
+
+    List<TableEntry> tables() {
+        return tables(cluster.catalog());
+    }
+
+    List<ShardDescriptor> shards(Catalog catalog) {
+        return tables(catalog).stream()
+                .flatMap(table -> catalog.shardsOf(table.id()).values().stream())
+                .toList();
+    }
+
+    boolean hasRowsOn(Catalog catalog, SimNode node) {
+        return shards(catalog).stream().anyMatch(shard -> shard.holdsRowsOn(node.id()));
+    }
+
+    /// A node with some of its rows, in the region that has a node to spare.
+    SimNode anyHolder() {
+        Catalog catalog = cluster.catalog();
+        return random.pick(
+                cluster.machines.all().stream()
+                        .filter(node ->
+                                node.place() != Machines.PLACE_IN_US && hasRowsOn(catalog, node))
+                        .toList());
+    }
+
+    void alter(String table, Map<String, String> options) {
+        threads.retry(
+                "altering " + table + " to " + options,
+                () -> cluster.run(client -> client.alterTable(table, options)));
+    }
+
+    void awaitReplicas(int declared) {
+        new DeclaredReplicas(cluster, application).await(declared);
+    }
+
+    public void awaitReplicas() {
+        awaitReplicas(kind.replicas());
+    }
+
+    public void awaitJobs() {
+        threads.retry(
+                "ending all jobs",
+                () -> {
+                    Catalog catalog = cluster.catalog();
+                    List<Object> open = new ArrayList<>(Jobs.unfinished(catalog));
+                    open.addAll(catalog.runningPolicyChanges());
+                    open.addAll(catalog.intents());
+                    Failure.unless(open.isEmpty(), open::toString);
+                });
+    }
+}

@@ -1,0 +1,148 @@
+package io.capstan.operatorsim.operation;
+
+import io.capstan.client.net.ShardBounds;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.operatorsim.application.Application;
+import io.capstan.operatorsim.application.Item;
+import io.capstan.operatorsim.cluster.Cluster;
+import io.capstan.operatorsim.cluster.Threads;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.swarm.CampaignOverrides;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.IntStream;
+
+/// Splits, alters and copies tables, and deletes them on full disks. Each action returns whether it
+/// has taken effect.
+public final class TableActions {
+    private static final int TTL_SECONDS = 2;
+    private static final int SCRATCH_ROWS = 12;
+
+    private final Subject subject;
+    private final Cluster cluster;
+    private final Threads threads;
+
+    public TableActions(Subject subject) {
+        this.subject = subject;
+        cluster = subject.cluster;
+        threads = subject.threads;
+    }
+
+    /// Splits a shard, and at times merges its halves again.
+    public boolean split() {
+        String name = subject.tables().getFirst().name();
+        threads.retry(
+                "splitting " + name,
+                () -> {
+                    List<ShardDescriptor> shards = shardsOf(name);
+                    cluster.run(client ->
+                            new ShardBounds(client).splitInMiddle(subject.random.pick(shards)));
+                });
+        List<ShardDescriptor> shards = shardsOf(name);
+        if (shards.size() > 1 && subject.random.nextBoolean())
+            threads.attempt(
+                    () -> cluster.run(client -> new ShardBounds(client).merge(shards.getFirst())));
+        return shards.size() > 1;
+    }
+
+    private List<ShardDescriptor> shardsOf(String table) {
+        Catalog catalog = cluster.catalog();
+        return List.copyOf(catalog.shardsOf(catalog.table(table).orElseThrow().id()).values());
+    }
+
+    public boolean alter() {
+        subject.alter(subject.tables().getFirst().name(), Map.of("version_age", "1h"));
+        return subject.tables().getFirst().policy().versionAge().equals(Duration.ofHours(1));
+    }
+
+    /// To one replica more, and back.
+    public boolean changeReplicas() {
+        for (int total : List.of(subject.kind.replicas() + 1, subject.kind.replicas())) {
+            if (!threads.get(
+                    "declaring replicas", () -> subject.application.declareReplicas(total)))
+                for (TableEntry table : subject.tables())
+                    subject.alter(table.name(), Map.of("replicas", Integer.toString(total)));
+            subject.awaitReplicas(total);
+        }
+        return true;
+    }
+
+    /// Returns when the earlier rows would have expired, if the ttl applied to them.
+    public boolean setTtl() {
+        subject.clients.stop();
+        subject.alter(subject.tables().getFirst().name(), Map.of("ttl", TTL_SECONDS + "s"));
+        subject.clients.tableGetsTtl();
+        threads.sleep(1_000L * TTL_SECONDS);
+        return true;
+    }
+
+    /// Copies the table to another protocol, or else to other shards, and back.
+    public boolean copy() {
+        TableEntry table = subject.tables().getFirst();
+        subject.clients.mirror().setHistoryBreaking(true);
+        try {
+            subject.alter(table.name(), otherPolicy(table));
+            boolean isReplaced = !subject.tables().getFirst().id().equals(table.id());
+            subject.clients.write(2);
+            changeBack(table);
+            return isReplaced;
+        } finally {
+            subject.clients.mirror().setHistoryBreaking(false);
+        }
+    }
+
+    void changeBack(TableEntry table) {
+        subject.alter(table.name(), PolicyOptions.toOptions(table.policy()));
+    }
+
+    /// One with which the application can go on.
+    SortedMap<String, String> otherPolicy(TableEntry table) {
+        List<String> choices = new ArrayList<>();
+        boolean isPlain = subject.kind.workload().isEmpty();
+        if (isPlain || table.policy().has(Trait.ONE_ORDER))
+            choices.addAll(
+                    List.of(
+                            "replication=raft",
+                            "replication=paxos",
+                            "replication=primary_backup,ack=sync"));
+        else choices.add("shards=" + (table.policy().shards() + 1));
+        if (isPlain) choices.add("replication=quorum,conflict=lww");
+        choices.removeIf(
+                options -> options.startsWith("replication=" + table.policy().replication()));
+        return CampaignOverrides.parseOptions(subject.random.pick(choices));
+    }
+
+    /// While all disks are full, the rows of a second table can be deleted, and it can be dropped.
+    /// Its rows do not return with its name.
+    public boolean fillDisks() {
+        Application scratch = subject.kind.factory().apply(cluster, "scratch");
+        threads.retry("creating a second table", scratch::create);
+        IntStream.rangeClosed(1, SCRATCH_ROWS)
+                .forEach(key -> threads.retry("a write", () -> scratch.put(key, key, 0)));
+        threads.retry("filling the second table", scratch::makeCostlyToDrop);
+        cluster.machines.setDisksFull(true);
+        subject.perhapsCrashWithin(1_500);
+        threads.sleep(1_000);
+        boolean refusesWrites = !threads.attempt(subject.clients::insert);
+        IntStream.range(1, SCRATCH_ROWS / 2)
+                .forEach(key -> threads.retry("deleting on full disks", () -> scratch.delete(key)));
+        threads.retry("dropping on full disks", scratch::drop);
+        cluster.machines.setDisksFull(false);
+        subject.clients.write(1);
+        threads.retry("creating the dropped table", scratch::create);
+        SortedMap<Integer, Item> rows = threads.get("reading the new table", scratch::read);
+        threads.require(
+                rows.isEmpty(),
+                ViolationCollector.LOST_WRITE,
+                () -> "dropped rows have returned: " + rows);
+        threads.retry("dropping", scratch::drop);
+        return refusesWrites || subject.tables().getFirst().policy().has(Trait.IN_MEMORY);
+    }
+}
