@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants
 /// 1. Every request gets one answer, on its stream. Requests in flight have no order.
-/// 2. No request begins while the client lags behind its answers, or the window is full.
+/// 2. No request begins while the client lags behind its answers, the window is full, or the
+///    node is busy and the client has several requests in flight.
 final class CqlSession implements GatewaySession {
     /// The window of requests in flight grows by one with each answer, up to what would make about
     /// [#ANSWER_BYTES] of answers of the last one's size.
@@ -130,7 +131,7 @@ final class CqlSession implements GatewaySession {
                 && inFlight < window
                 && connection.isWritable()
                 && connection.endReason() == null
-                && shared.follower.isLoaded();
+                && shared.follower.isLoaded() && !shared.node.backpressure().pauses(connection, inFlight);
     }
 
     private void begin(FrameReader.Next next) {
@@ -146,7 +147,9 @@ final class CqlSession implements GatewaySession {
                     connection.setDeadline(ClientConnection.NO_DEADLINE);
                 var request = new Request(this, frame.stream(), credit);
                 try {
-                    dispatch(frame.opcode(), frame.open(compression), request);
+                    BodyReader message = frame.open(compression);
+request.environment().keep(Math.max(0, message.remaining() - frame.body().length()));
+dispatch(frame.opcode(), message, request);
                 } catch (RuntimeException e) {
                     request.fail(e);
                 }

@@ -1,13 +1,12 @@
 package io.capstan.cql.session;
 
-import io.capstan.cql.term.Scope;
 import io.capstan.serving.cluster.GatewayLoop;
 
 /// The times and random numbers of one node's statements.
 ///
 /// The wall clock has only milliseconds, so the monotonic clock supplies the microseconds.
 /// Otherwise two nodes could order a client's successive writes wrongly within one millisecond.
-final class NodeClock implements Scope.Environment {
+final class NodeClock  {
     private final GatewayLoop loop;
     private long offsetMicros;
     private long lastMicros;
@@ -16,8 +15,7 @@ final class NodeClock implements Scope.Environment {
         this.loop = loop;
     }
 
-    @Override
-    public long nextMicros() {
+     long nextMicros() {
         long wall = loop.wallMillis() * 1000;
         long monotonic = loop.monotonicNanos() / 1000;
         offsetMicros = Math.clamp(monotonic + offsetMicros, wall, wall + 999) - monotonic;
@@ -25,13 +23,9 @@ final class NodeClock implements Scope.Environment {
         return lastMicros;
     }
 
-    @Override
-    public long nowMillis() {
-        return loop.wallMillis();
-    }
+    
 
-    @Override
-    public long randomLong() {
+     long randomLong() {
         return loop.randomLong();
     }
 }

@@ -51,11 +51,17 @@ final class Request implements Execution {
             List.of(Statement.BatchKind.values());
     private static final long NOT_WRITING = -1;
 
+/// About what the syntax tree and the plan of a statement take; the limit on its words bounds that.
+private static final long PLAN_BYTES_PER_CHARACTER = 2;
+
+private static final long MAX_PLAN_BYTES = 8 << 20;
+
     private final CqlSession session;
     private final CqlNode shared;
     private final int stream;
     private final int credit;
     private final long startNanos;
+private final RequestEnvironment environment;
     private Options options = NO_OPTIONS;
     private String operation = "other";
     private boolean skipsHeading;
@@ -68,6 +74,7 @@ final class Request implements Execution {
         this.stream = stream;
         this.credit = credit;
         shared = session.shared;
+environment = new RequestEnvironment(shared.node, shared.clock);
         startNanos = shared.node.loop().monotonicNanos();
     }
 
@@ -129,6 +136,7 @@ final class Request implements Execution {
     }
 
     private Compiled compile(String text) {
+environment.keep(text.length() + Math.min(MAX_PLAN_BYTES, PLAN_BYTES_PER_CHARACTER * text.length()));
         return Compiled.of(
                 CqlParser.parse(text, session.keyspace).statement(), shared.follower.schema());
     }
@@ -247,7 +255,7 @@ final class Request implements Execution {
 
     @Override
     public Scope.Environment environment() {
-        return shared.clock;
+        return environment;
     }
 
     @Override
@@ -311,6 +319,7 @@ final class Request implements Execution {
     private void finish(Bytes frame, Ending ending) {
         if (answered) return;
         answered = true;
+environment.close();
         if (writeVersion != NOT_WRITING) shared.follower.endWrite(writeVersion);
         shared.node.count(operation, ending, shared.node.loop().monotonicNanos() - startNanos);
         session.finish(frame, credit);

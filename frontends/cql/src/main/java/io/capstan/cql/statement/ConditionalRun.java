@@ -39,6 +39,7 @@ final class ConditionalRun implements RowStore.Decision {
     private Bytes key = Bytes.EMPTY;
     private List<RowValues> shown = List.of();
     private boolean applied;
+private long keptAtStart;
     private @Nullable RuntimeException failure;
 
     ConditionalRun(List<Write> writes, boolean batch, Execution execution) {
@@ -77,6 +78,7 @@ final class ConditionalRun implements RowStore.Decision {
             for (Slice slice : write.slices) needed.put(slice.from(), slice);
         }
         checkGuardsAgree();
+keptAtStart = execution.environment().keptBytes();
         // Conditions on static columns alone show the first row too.
         List<Slice> slices = needed.isEmpty() ? List.of(Slice.ALL) : List.copyOf(needed.values());
         execution
@@ -141,7 +143,9 @@ final class ConditionalRun implements RowStore.Decision {
                         .toList();
         if (shown.isEmpty() && showsAny(noRow, Column::isStatic)) shown = List.of(noRow);
         try {
-            applied = true;
+            // The cells of an earlier decision are gone.
+execution.environment().keep(keptAtStart - execution.environment().keptBytes());
+applied = true;
             for (Write write : writes)
                 applied &=
                         holds(
@@ -180,7 +184,9 @@ final class ConditionalRun implements RowStore.Decision {
         if (columns.isEmpty()) content.value(Numbers.ofBoolean(applied));
         for (RowValues row : columns.isEmpty() ? List.<RowValues>of() : shown) {
             content.value(Numbers.ofBoolean(false));
-            for (Column column : columns) content.value(isShown(column) ? row.value(column) : null);
+            int before = content.length();
+for (Column column : columns) content.value(isShown(column) ? row.value(column) : null);
+execution.environment().keep((long) content.length() - before);
         }
         execution.answer(
                 new Response.Rows(

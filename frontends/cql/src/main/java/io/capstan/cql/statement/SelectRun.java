@@ -54,6 +54,7 @@ final class SelectRun implements RowVisitor {
     private int rowsBefore;
     private int rows;
     private long bytes;
+private long aggregatedBytes;
     private int rowsOfPartition;
     private RowQuery.@Nullable Position last;
     private @Nullable Group group;
@@ -230,7 +231,9 @@ final class SelectRun implements RowVisitor {
         if (group == null) group = new Group(values, key, plan.selection.startGroup());
         last = values.position();
         scope.moveTo(values, List.of());
-        plan.selection.accumulate(group.aggregates, scope);
+        long aggregated = Math.max(aggregatedBytes, plan.selection.accumulate(group.aggregates, scope));
+scope.environment().keep(aggregated - aggregatedBytes);
+aggregatedBytes = aggregated;
         return Next.ROW;
     }
 
@@ -245,12 +248,12 @@ final class SelectRun implements RowVisitor {
         int before = out.length();
         plan.selection.write(scope, out);
         bytes += out.length() - before;
-        if (bytes > BodyWriter.MAX_BYTES)
-            throw invalid("The rows to sort are larger than {} bytes", BodyWriter.MAX_BYTES);
+        scope.environment().keep((long) out.length() - before);
         rows++;
         rowsOfPartition++;
         if (unsorted != null) {
             unsorted.add(new Unsorted(sortKey(values), out.toBytes()));
+scope.environment().keep(4L * Scope.OBJECT_BYTES + unsorted.getLast().sortKey.length());
             return true;
         }
         if (rowsBefore + rows >= limit) return false;

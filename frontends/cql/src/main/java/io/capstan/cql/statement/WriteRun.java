@@ -4,11 +4,13 @@ import static io.capstan.cql.error.CqlException.check;
 import static io.capstan.cql.error.CqlException.invalid;
 
 import io.capstan.core.Bytes;
+import io.capstan.cql.error.CqlException;
 import io.capstan.cql.row.RowValues;
 import io.capstan.cql.store.Level;
 import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.store.RowVisitor;
+import io.capstan.cql.term.Scope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +32,7 @@ final class WriteRun {
     private final long timestamp;
     private final Execution execution;
     private final Map<PartitionName, PartitionUpdate> updates = new LinkedHashMap<>();
+private @Nullable CqlException failure;
 
     WriteRun(List<Write> writes, boolean logged, long timestamp, Execution execution) {
         this.writes = writes;
@@ -91,8 +94,16 @@ final class WriteRun {
         Write write = writes.get(writeIndex);
         Bytes key = write.partitionKeys.get(keyIndex);
         var rows = new TreeMap<Bytes, RowValues>();
-        RowVisitor collector =
+        Scope.Environment budget = execution.environment();
+long keptBefore = budget.keptBytes();
+RowVisitor collector =
                 (_, statics, row) -> {
+try {
+if (row != null) budget.keep(row.bytes());
+} catch (CqlException tooMuch) {
+failure = tooMuch;
+return RowVisitor.Next.STOP;
+}
                     var values = new RowValues(write.plan.table, key, statics, row, 0);
                     rows.put(row == null ? Bytes.EMPTY : row.clustering(), values);
                     rows.putIfAbsent(Bytes.EMPTY, values);
@@ -113,7 +124,9 @@ final class WriteRun {
                         write.slices.size() + 1,
                         collector,
                         execution.then(() -> {
-                            add(write, key, rows::get);
+                            if (failure != null) throw failure;
+budget.keep(keptBefore - budget.keptBytes());
+add(write, key, rows::get);
                             execution.later(() -> continueAt(writeIndex, keyIndex + 1));
                         }));
     }

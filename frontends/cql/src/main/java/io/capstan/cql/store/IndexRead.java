@@ -5,6 +5,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.CellKeys;
 import io.capstan.core.cell.Cells;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
@@ -25,6 +26,11 @@ final class IndexRead {
 
     /// The most entries in a page; their rows are read at the same time.
     private static final int MAX_ENTRIES = 64;
+
+/// The first page has fewer, and the next ones as many as make about so many bytes of rows.
+private static final int FIRST_ENTRIES = 16;
+
+private static final int PAGE_BYTES = 4 << 20;
 
     /// An entry, and its row with the head once they are read.
     private static final class Candidate {
@@ -62,6 +68,7 @@ final class IndexRead {
 
     private int limit;
     private int unread;
+private final MemoryAccount memory;
     private @Nullable StoreOutcome failure;
 
     IndexRead(
@@ -75,11 +82,15 @@ final class IndexRead {
         this.query = query;
         this.level = level;
         this.rows = rows;
-        this.done = done;
+        memory = requests.node().memory().openAccount();
+this.done = outcome -> {
+memory.close();
+done.accept(outcome);
+};
         termHead = IndexEntries.headOf(query.term());
         keys = query.range().keys();
         nowSeconds = requests.nowSeconds();
-        limit = Math.clamp(expectedRows, 1, MAX_ENTRIES);
+        limit = Math.clamp(expectedRows, 1, FIRST_ENTRIES);
     }
 
     void start() {
@@ -99,7 +110,8 @@ final class IndexRead {
 
     private void advance() {
         while (!rows.isStopped() && !candidates.isEmpty()) if (!show(candidates.remove())) return;
-        deleteOutdated();
+        memory.release(memory.heldBytes());
+deleteOutdated();
         if (rows.isStopped() || slices.isEmpty()) done.accept(StoreOutcome.DONE);
         else
             requests.withTable(
@@ -151,7 +163,10 @@ final class IndexRead {
                 new Query.Get(wanted),
                 level,
                 page -> {
-                    candidate.rows.addAll(page.rows());
+                    long bytes = 1 + page.rows().stream().mapToLong(row -> row.value().length()).sum();
+limit = Math.clamp(PAGE_BYTES / bytes, 1, limit);
+if (memory.tryTake(bytes)) candidate.rows.addAll(page.rows());
+else failure = TableRequests.NO_MEMORY;
                     if (page.continuation().isEmpty()) rowRead();
                     else fetch(table, candidate, List.of(candidate.key));
                 },

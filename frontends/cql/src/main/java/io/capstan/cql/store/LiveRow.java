@@ -11,11 +11,20 @@ import org.jspecify.annotations.Nullable;
 public record LiveRow(Bytes clustering, Cells cells) {
     public static final LiveRow NONE = new LiveRow(Bytes.EMPTY, Cells.NONE);
 
-    public boolean isEmpty() {
+    private static final long CELL_BYTES = 24;
+
+public boolean isEmpty() {
         return cells.isEmpty();
     }
 
-    /// The cell of a column that is not a collection; null if it has no value.
+    /// About its size in memory.
+public long bytes() {
+long bytes = clustering.length();
+for (Cell cell : cells.all()) bytes += CELL_BYTES + cell.element().length() + cell.value().length();
+return bytes;
+}
+
+/// The cell of a column that is not a collection; null if it has no value.
     public @Nullable Cell cell(int column) {
         return cells.find(column, Bytes.EMPTY);
     }

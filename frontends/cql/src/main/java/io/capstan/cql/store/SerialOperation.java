@@ -3,6 +3,7 @@ package io.capstan.cql.store;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One conditional write or serial read of a partition. Its [Register], a row with a Paxos of its
 /// own, orders them:
@@ -24,6 +26,9 @@ import java.util.function.Consumer;
 /// timestamps. So the rows that step 3 confirms are the result of all chosen writes.
 final class SerialOperation {
     private static final int MAX_PAUSE_DOUBLINGS = 5;
+
+/// With so many bytes of rows, the round of a serial read ends, and a conditional write is refused.
+static final int MAX_READ_BYTES = 16 << 20;
 
     /// Gets the rows, and the timestamp for a write.
     @FunctionalInterface
@@ -47,6 +52,8 @@ final class SerialOperation {
     private SerialQueues.Queue queue = new SerialQueues.Queue();
     private Runnable release = () -> {};
     private int attempts;
+private final MemoryAccount memory;
+private @Nullable StoreOutcome tooMuch;
 
     SerialOperation(
             TableRequests requests,
@@ -63,6 +70,7 @@ final class SerialOperation {
         this.decider = decider;
         this.levels = levels;
         this.done = done;
+memory = requests.node().memory().openAccount();
         key = RowWrite.headOf(query.partitionKey());
         deadlineNanos = requests.deadlineNanos();
     }
@@ -107,7 +115,8 @@ final class SerialOperation {
     }
 
     private void readRows(Register register) {
-        List<LiveRow> rows = new ArrayList<>();
+        memory.release(memory.heldBytes());
+List<LiveRow> rows = new ArrayList<>();
         LiveRow[] statics = {LiveRow.NONE};
         RowAssembler assembler =
                 new RowAssembler(
@@ -116,7 +125,7 @@ final class SerialOperation {
                         (_, itsStatics, row) -> {
                             statics[0] = itsStatics;
                             if (row != null) rows.add(row);
-                            return rows.size() < maxRows
+                            return (row == null || hasRoomAfter(row)) && rows.size() < maxRows
                                     ? RowVisitor.Next.ROW
                                     : RowVisitor.Next.STOP;
                         });
@@ -127,14 +136,22 @@ final class SerialOperation {
                         maxRows,
                         assembler,
                         outcome -> {
-                            if (outcome instanceof StoreOutcome.Done)
+                            if (tooMuch != null) finish(tooMuch);
+else if (outcome instanceof StoreOutcome.Done)
                                 decide(register, statics[0], rows, assembler.newestTimestamp());
                             else fail(outcome);
                         })
                 .start();
     }
 
-    /// The clock has only milliseconds, so the write also follows the plain writes that it has
+    private boolean hasRoomAfter(LiveRow row) {
+if (!memory.tryTake(row.bytes())) tooMuch = TableRequests.NO_MEMORY;
+boolean isFull = memory.heldBytes() >= MAX_READ_BYTES;
+if (isFull && levels.step == StoreOutcome.Step.CAS) tooMuch = new StoreOutcome.Invalid("The rows of the conditions are larger than " + MAX_READ_BYTES + " bytes; use a smaller batch");
+return tooMuch == null && !isFull;
+}
+
+/// The clock has only milliseconds, so the write also follows the plain writes that it has
     /// seen. It leaves room for the deletion of a collection, one microsecond earlier.
     private void decide(Register register, LiveRow statics, List<LiveRow> rows, long newestSeen) {
         long timestamp =
@@ -256,7 +273,8 @@ final class SerialOperation {
     }
 
     private void finish(StoreOutcome outcome) {
-        release.run();
+        memory.close();
+release.run();
         done.accept(outcome);
     }
 }

@@ -28,7 +28,9 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
     /// How long one request may take; then it is a timeout.
     static final Duration DEADLINE = Duration.ofSeconds(5);
 
-    private static final Duration CATALOG_POLL = Duration.ofMillis(10);
+    static final StoreOutcome NO_MEMORY = new StoreOutcome.Overloaded(Cluster.NO_MEMORY.message());
+
+private static final Duration CATALOG_POLL = Duration.ofMillis(10);
     private static final List<Consistency> EVENTUAL = List.of(Consistency.EVENTUAL);
     private static final List<Consistency> LINEARIZABLE = List.of(Consistency.LINEARIZABLE);
 

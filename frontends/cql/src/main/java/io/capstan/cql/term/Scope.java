@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What terms read during one execution of a statement.
 public final class Scope {
-    /// The node's time and random numbers.
+    /// The node's time, random numbers and memory.
     public interface Environment {
         /// Each call gives a greater value than the one before.
         long nextMicros();
@@ -18,9 +18,20 @@ public final class Scope {
         long nowMillis();
 
         long randomLong();
+
+/// Counts bytes that stay until the answer, or are given up if the number is negative. Throws if they are too many.
+void keep(long bytes);
+
+long keptBytes();
+
+/// Counts work on the event loop. Throws if it is too much.
+void computed(long bytes);
     }
 
-    /// A row as selectors see it.
+    /// About what a key, a value or a cell costs beside its bytes.
+public static final int OBJECT_BYTES = 24;
+
+/// A row as selectors see it.
     public interface Source {
         @Nullable Bytes value(Column column);
 
@@ -61,7 +72,11 @@ public final class Scope {
         return jsonRow;
     }
 
-    @Nullable Bytes column(Column column) {
+    void countComputed(@Nullable Bytes value) {
+environment.computed(OBJECT_BYTES + (value == null ? 0L : value.length()));
+}
+
+@Nullable Bytes column(Column column) {
         return row == null ? null : row.value(column);
     }
 

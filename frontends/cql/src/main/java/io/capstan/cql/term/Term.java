@@ -21,7 +21,8 @@ public sealed interface Term {
     record Constant(CqlType type, @Nullable Bytes value) implements Term {
         @Override
         public @Nullable Bytes evaluate(Scope scope) {
-            return value;
+scope.countComputed(value);
+return value;
         }
     }
 
@@ -30,6 +31,7 @@ public sealed interface Term {
         public @Nullable Bytes evaluate(Scope scope) {
             if (isUnset(scope)) throw invalid("Invalid unset value for column {}", name);
             Bytes value = scope.bound(marker);
+scope.countComputed(value);
             return value == null ? null : Validation.validate(type, value);
         }
 
@@ -51,6 +53,7 @@ public sealed interface Term {
         @Override
         public @Nullable Bytes evaluate(Scope scope) {
             Bytes value = formula.apply(scope);
+scope.countComputed(value);
             if (value != null && value.length() > MAX_BYTES)
                 throw invalid("A computed value is larger than {} bytes", MAX_BYTES);
             return value;
