@@ -164,3 +164,19 @@ tests:
           - {labels: '{alertname="CapstanDiskFillsUp"}', value: 2}
           - {labels: '{alertname="CapstanClocksDiffer"}', value: 1}
           - {labels: '{alertname="CapstanCertificateExpires"}', value: 1}
+
+  - name: what waits for an operator causes one alert for the cluster
+    interval: 1m
+    input_series:
+      - {series: 'up{job="capstan", instance="a"}', values: 1x70}
+      - {series: 'capstan_job_needing_decision{job="capstan", instance="a"}', values: 1x70}
+      - {series: 'capstan_job_needing_decision{job="capstan", instance="b"}', values: 1x70}
+      - {series: 'capstan_table_not_as_declared{job="capstan", instance="a"}', values: 1x70}
+      - {series: 'capstan_table_not_as_declared{job="capstan", instance="b"}', values: 1x70}
+      - {series: 'capstan_table_not_as_declared{job="capstan", instance="c"}', values: 1x70}
+    promql_expr_test:
+      - eval_time: 65m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="CapstanJobNeedsDecision"}', value: 1}
+          - {labels: '{alertname="CapstanReplicasNotAsDeclared"}', value: 1}

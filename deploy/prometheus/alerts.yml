@@ -146,6 +146,23 @@ groups:
             Another failure may stop them. Start the node. If its disk is lost, start a node with a new name and run
             `capstan node replace {{ $labels.follower }} --with NEW`.
 
+      - alert: CapstanJobNeedsDecision
+        expr: max by (job) (capstan_job_needing_decision) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Healing or another job waits for a decision.
+          description: Shards may lack a replica until then. `capstan status` names the choices.
+
+      # In a cluster of one or two nodes, nearly every table has fewer.
+      - alert: CapstanReplicasNotAsDeclared
+        expr: max by (job) (capstan_table_not_as_declared) > 0 and count by (job) (capstan_table_not_as_declared) >= 3
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} tables have not had their declared replicas for an hour."
+          description: Add nodes in the declared regions, or declare fewer replicas. `capstan status` names the tables.
+
       # Beyond 1,000 entries, /safe-to-stop no longer counts a replica.
       - alert: CapstanFollowerLags
         expr: |

@@ -23,6 +23,8 @@ public final class LatestStatus {
     private volatile Optional<Snapshot> latest = Optional.empty();
     private volatile Optional<NodeStatistics> statistics = Optional.empty();
 
+    private volatile CatalogFigures catalog = CatalogFigures.NONE;
+
     /// Used only by the host's thread.
     private long nextPublishNanos = Long.MIN_VALUE;
 
@@ -35,6 +37,7 @@ public final class LatestStatus {
         int replicasBefore = latest.map(before -> before.status.replicas().size()).orElse(-1);
         if (nowNanos >= nextStatisticsNanos || status.replicas().size() != replicasBefore) {
             publish(host.statistics(nowNanos));
+            catalog = CatalogFigures.of(host.knowledge().catalog());
             nextStatisticsNanos = nowNanos + STATISTICS_INTERVAL_NANOS;
         }
         publish(new Snapshot(status, host.metrics()));
@@ -47,6 +50,10 @@ public final class LatestStatus {
 
     Optional<NodeStatistics> statistics() {
         return statistics;
+    }
+
+    CatalogFigures catalog() {
+        return catalog;
     }
 
     void publish(Snapshot now) {

@@ -180,12 +180,12 @@ enum Metric {
     MEMORY_BUDGET_USED(
             Kind.GAUGE,
             "capstan.memory.budget.used",
-            "capstan_sql_memory_limit_bytes",
+            "capstan_memory_budget_used_bytes",
             "what SQL, gateways, sagas and applied entries hold of the heap"),
     MEMORY_BUDGET_LIMIT(
             Kind.GAUGE,
             "capstan.memory.budget.limit",
-            "capstan_sql_memory_limit_bytes",
+            "capstan_memory_budget_limit_bytes",
             "the setting memory_budget; near it, large requests are refused"),
     SQL_THREADS(
             Kind.GAUGE,
@@ -228,6 +228,16 @@ enum Metric {
             "gateway",
             "operation",
             "outcome"),
+    JOBS_NEEDING_DECISION(
+            Kind.GAUGE,
+            "capstan.job.needing.decision",
+            "capstan_job_needing_decision",
+            "jobs of the cluster, such as healing, that wait for an operator"),
+    TABLES_NOT_AS_DECLARED(
+            Kind.GAUGE,
+            "capstan.table.not.as.declared",
+            "capstan_table_not_as_declared",
+            "tables of the cluster whose replicas differ from the declared ones"),
     SAGAS_RUNNING(
             Kind.GAUGE,
             "capstan.saga.running",

@@ -97,7 +97,15 @@ public final class NodeMetrics implements AutoCloseable {
         return RequestTotals.of(registry);
     }
 
+    private void catalogGauge(Metric metric, ToDoubleFunction<CatalogFigures> figure) {
+        Gauge.builder(metric.key(), () -> figure.applyAsDouble(latestStatus.catalog()))
+                .description(metric.doc())
+                .register(registry);
+    }
+
     private void registerHostMetrics() {
+        catalogGauge(Metric.JOBS_NEEDING_DECISION, CatalogFigures::jobsNeedingDecision);
+        catalogGauge(Metric.TABLES_NOT_AS_DECLARED, CatalogFigures::tablesNotAsDeclared);
         hostCounter(Metric.TURNS, HostMetrics::turns);
         hostCounter(Metric.FRAMES, "direction", "in", HostMetrics::framesIn);
         hostCounter(Metric.FRAMES, "direction", "out", HostMetrics::framesOut);

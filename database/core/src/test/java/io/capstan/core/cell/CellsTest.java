@@ -166,4 +166,9 @@ class CellsTest {
                         .map(Cells::decodeUntrusted)
                         .reduce(Cells.NONE, Cells::merge));
     }
+
+    @Test
+    void theContextsOfRoomKeepTheirBytes() {
+        assertEquals("c700 c701", RowRoom.ASKING.hex() + " " + RowRoom.PROMISED.hex());
+    }
 }

@@ -10,6 +10,8 @@ import io.capstan.core.catalog.Job.State;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
 import io.capstan.core.request.AdminOperation.ControlJob;
@@ -17,6 +19,7 @@ import io.capstan.core.request.AdminOperation.DrainNode;
 import io.capstan.core.request.AdminOperation.MoveLeader;
 import io.capstan.core.request.AdminOperation.MoveReplica;
 import io.capstan.core.request.AdminOperation.UndrainNode;
+import io.capstan.core.request.Outcome;
 import io.capstan.node.control.job.DrainJob;
 import io.capstan.node.control.job.HealJob;
 import io.capstan.node.control.job.Jobs;
@@ -146,6 +149,26 @@ class DrainAndHealTest {
         cluster.world.partition();
         assertThat(cluster.awaitEnd(heal).detail()).isEqualTo("the node has returned");
         cluster.assertNothingIsLost("n1");
+    }
+
+    @Test
+    void aQuorumTableOfSqlTakesNoWeakerWriteAndHealsByItself() {
+        var cluster = new JobCluster(3, RAFT);
+        TableId table =
+                cluster.client.createTable(
+                        cluster.node("n1"), "sql.shop.table_1", JobCluster.policy(QUORUM));
+        cluster.world.start("n4");
+        cluster.set(HEALING);
+        assertThat(
+                        cluster.client.ask(
+                                cluster.node("n1"),
+                                cluster.client
+                                        .putRequest(table, "k", "v")
+                                        .withReplicaCount(ReplicaCount.ONE)))
+                .isInstanceOf(Outcome.Refused.class);
+        cluster.world.run(Duration.ofSeconds(2));
+        cluster.world.kill("n3");
+        assertThat(cluster.awaitJob(HealJob.KIND, Job::hasEnded).state()).isEqualTo(State.DONE);
     }
 
     @Test

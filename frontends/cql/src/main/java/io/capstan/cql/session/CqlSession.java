@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants
 /// 1. Every request gets one answer, on its stream. Requests in flight have no order.
-/// 2. No request begins while the client lags behind its answers, the window is full, or the
-///    node is busy and the client has several requests in flight.
+/// 2. No request begins while the client lags behind its answers, the window is full, or the node
+///    is busy and the client has several requests in flight.
 final class CqlSession implements GatewaySession {
     /// The window of requests in flight grows by one with each answer, up to what would make about
     /// [#ANSWER_BYTES] of answers of the last one's size.
@@ -131,7 +131,8 @@ final class CqlSession implements GatewaySession {
                 && inFlight < window
                 && connection.isWritable()
                 && connection.endReason() == null
-                && shared.follower.isLoaded() && !shared.node.backpressure().pauses(connection, inFlight);
+                && shared.follower.isLoaded()
+                && !shared.node.backpressure().pauses(connection, inFlight);
     }
 
     private void begin(FrameReader.Next next) {
@@ -148,8 +149,9 @@ final class CqlSession implements GatewaySession {
                 var request = new Request(this, frame.stream(), credit);
                 try {
                     BodyReader message = frame.open(compression);
-request.environment().keep(Math.max(0, message.remaining() - frame.body().length()));
-dispatch(frame.opcode(), message, request);
+                    request.environment()
+                            .keep(Math.max(0, message.remaining() - frame.body().length()));
+                    dispatch(frame.opcode(), message, request);
                 } catch (RuntimeException e) {
                     request.fail(e);
                 }

@@ -6,7 +6,7 @@ import io.capstan.serving.cluster.GatewayLoop;
 ///
 /// The wall clock has only milliseconds, so the monotonic clock supplies the microseconds.
 /// Otherwise two nodes could order a client's successive writes wrongly within one millisecond.
-final class NodeClock  {
+final class NodeClock {
     private final GatewayLoop loop;
     private long offsetMicros;
     private long lastMicros;
@@ -15,7 +15,7 @@ final class NodeClock  {
         this.loop = loop;
     }
 
-     long nextMicros() {
+    long nextMicros() {
         long wall = loop.wallMillis() * 1000;
         long monotonic = loop.monotonicNanos() / 1000;
         offsetMicros = Math.clamp(monotonic + offsetMicros, wall, wall + 999) - monotonic;
@@ -23,9 +23,7 @@ final class NodeClock  {
         return lastMicros;
     }
 
-    
-
-     long randomLong() {
+    long randomLong() {
         return loop.randomLong();
     }
 }

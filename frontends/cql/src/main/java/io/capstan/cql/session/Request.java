@@ -51,17 +51,18 @@ final class Request implements Execution {
             List.of(Statement.BatchKind.values());
     private static final long NOT_WRITING = -1;
 
-/// About what the syntax tree and the plan of a statement take; the limit on its words bounds that.
-private static final long PLAN_BYTES_PER_CHARACTER = 2;
+    /// About what the syntax tree and the plan of a statement take; the limit on its words bounds
+    /// that.
+    private static final long PLAN_BYTES_PER_CHARACTER = 2;
 
-private static final long MAX_PLAN_BYTES = 8 << 20;
+    private static final long MAX_PLAN_BYTES = 8 << 20;
 
     private final CqlSession session;
     private final CqlNode shared;
     private final int stream;
     private final int credit;
     private final long startNanos;
-private final RequestEnvironment environment;
+    private final RequestEnvironment environment;
     private Options options = NO_OPTIONS;
     private String operation = "other";
     private boolean skipsHeading;
@@ -74,7 +75,7 @@ private final RequestEnvironment environment;
         this.stream = stream;
         this.credit = credit;
         shared = session.shared;
-environment = new RequestEnvironment(shared.node, shared.clock);
+        environment = new RequestEnvironment(shared.node, shared.clock);
         startNanos = shared.node.loop().monotonicNanos();
     }
 
@@ -136,7 +137,8 @@ environment = new RequestEnvironment(shared.node, shared.clock);
     }
 
     private Compiled compile(String text) {
-environment.keep(text.length() + Math.min(MAX_PLAN_BYTES, PLAN_BYTES_PER_CHARACTER * text.length()));
+        environment.keep(
+                text.length() + Math.min(MAX_PLAN_BYTES, PLAN_BYTES_PER_CHARACTER * text.length()));
         return Compiled.of(
                 CqlParser.parse(text, session.keyspace).statement(), shared.follower.schema());
     }
@@ -319,7 +321,7 @@ environment.keep(text.length() + Math.min(MAX_PLAN_BYTES, PLAN_BYTES_PER_CHARACT
     private void finish(Bytes frame, Ending ending) {
         if (answered) return;
         answered = true;
-environment.close();
+        environment.close();
         if (writeVersion != NOT_WRITING) shared.follower.endWrite(writeVersion);
         shared.node.count(operation, ending, shared.node.loop().monotonicNanos() - startNanos);
         session.finish(frame, credit);

@@ -39,7 +39,7 @@ final class ConditionalRun implements RowStore.Decision {
     private Bytes key = Bytes.EMPTY;
     private List<RowValues> shown = List.of();
     private boolean applied;
-private long keptAtStart;
+    private long keptAtStart;
     private @Nullable RuntimeException failure;
 
     ConditionalRun(List<Write> writes, boolean batch, Execution execution) {
@@ -78,7 +78,7 @@ private long keptAtStart;
             for (Slice slice : write.slices) needed.put(slice.from(), slice);
         }
         checkGuardsAgree();
-keptAtStart = execution.environment().keptBytes();
+        keptAtStart = execution.environment().keptBytes();
         // Conditions on static columns alone show the first row too.
         List<Slice> slices = needed.isEmpty() ? List.of(Slice.ALL) : List.copyOf(needed.values());
         execution
@@ -144,8 +144,8 @@ keptAtStart = execution.environment().keptBytes();
         if (shown.isEmpty() && showsAny(noRow, Column::isStatic)) shown = List.of(noRow);
         try {
             // The cells of an earlier decision are gone.
-execution.environment().keep(keptAtStart - execution.environment().keptBytes());
-applied = true;
+            execution.environment().keep(keptAtStart - execution.environment().keptBytes());
+            applied = true;
             for (Write write : writes)
                 applied &=
                         holds(
@@ -185,8 +185,8 @@ applied = true;
         for (RowValues row : columns.isEmpty() ? List.<RowValues>of() : shown) {
             content.value(Numbers.ofBoolean(false));
             int before = content.length();
-for (Column column : columns) content.value(isShown(column) ? row.value(column) : null);
-execution.environment().keep((long) content.length() - before);
+            for (Column column : columns) content.value(isShown(column) ? row.value(column) : null);
+            execution.environment().keep((long) content.length() - before);
         }
         execution.answer(
                 new Response.Rows(

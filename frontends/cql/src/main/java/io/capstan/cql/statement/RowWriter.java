@@ -34,10 +34,15 @@ record RowWriter(
 
     void add(Cell cell) {
         long keyBytes = (long) update.partitionKey().length() + clustering.length();
-long placeBytes = (long) Scope.OBJECT_BYTES + cell.element().length();
-// An entry of an index repeats the row's key.
-scope.environment().keep((added.isEmpty() ? keyBytes : 0) + placeBytes + cell.value().length() + (update.table().indexes().isEmpty() ? 0 : keyBytes + placeBytes));
-added.add(cell);
+        long placeBytes = (long) Scope.OBJECT_BYTES + cell.element().length();
+        // An entry of an index repeats the row's key.
+        scope.environment()
+                .keep(
+                        (added.isEmpty() ? keyBytes : 0)
+                                + placeBytes
+                                + cell.value().length()
+                                + (update.table().indexes().isEmpty() ? 0 : keyBytes + placeBytes));
+        added.add(cell);
         boolean expires = ttlSeconds > 0 && cell.kind() == Cell.Kind.VALUE;
         update.add(
                 clustering,

@@ -54,7 +54,7 @@ final class SelectRun implements RowVisitor {
     private int rowsBefore;
     private int rows;
     private long bytes;
-private long aggregatedBytes;
+    private long aggregatedBytes;
     private int rowsOfPartition;
     private RowQuery.@Nullable Position last;
     private @Nullable Group group;
@@ -231,9 +231,10 @@ private long aggregatedBytes;
         if (group == null) group = new Group(values, key, plan.selection.startGroup());
         last = values.position();
         scope.moveTo(values, List.of());
-        long aggregated = Math.max(aggregatedBytes, plan.selection.accumulate(group.aggregates, scope));
-scope.environment().keep(aggregated - aggregatedBytes);
-aggregatedBytes = aggregated;
+        long aggregated =
+                Math.max(aggregatedBytes, plan.selection.accumulate(group.aggregates, scope));
+        scope.environment().keep(aggregated - aggregatedBytes);
+        aggregatedBytes = aggregated;
         return Next.ROW;
     }
 
@@ -253,7 +254,7 @@ aggregatedBytes = aggregated;
         rowsOfPartition++;
         if (unsorted != null) {
             unsorted.add(new Unsorted(sortKey(values), out.toBytes()));
-scope.environment().keep(4L * Scope.OBJECT_BYTES + unsorted.getLast().sortKey.length());
+            scope.environment().keep(4L * Scope.OBJECT_BYTES + unsorted.getLast().sortKey.length());
             return true;
         }
         if (rowsBefore + rows >= limit) return false;

@@ -21,9 +21,9 @@ import java.util.Locale;
 /// The columns of a `SELECT`'s result, and how a row or a group of rows becomes their values.
 final class Selection {
     /// A larger row of a result is refused.
-private static final int MAX_ROW_BYTES = 16 << 20;
+    private static final int MAX_ROW_BYTES = 16 << 20;
 
-private final List<Slot> slots = new ArrayList<>();
+    private final List<Slot> slots = new ArrayList<>();
     private final List<Term> terms = new ArrayList<>();
     private final List<TermCompiler.Aggregation> aggregations;
     private final List<Column> columnsRead;
@@ -80,26 +80,30 @@ private final List<Slot> slots = new ArrayList<>();
         return aggregations.stream().map(each -> each.start().get()).toList();
     }
 
-    /// Adds the scope's row to the group. Returns the bytes that its aggregates may have kept of it.
-long accumulate(List<Aggregate> group, Scope scope) {
-long bytes = 0;
-for (int i = 0; i < group.size(); i++) {
-Bytes value = aggregations.get(i).argument().evaluate(scope);
-if (value != null) bytes += value.length();
-checkRowSize(bytes);
-group.get(i).add(value);
-}
-return bytes;
-}
+    /// Adds the scope's row to the group. Returns the bytes that its aggregates may have kept of
+    /// it.
+    long accumulate(List<Aggregate> group, Scope scope) {
+        long bytes = 0;
+        for (int i = 0; i < group.size(); i++) {
+            Bytes value = aggregations.get(i).argument().evaluate(scope);
+            if (value != null) bytes += value.length();
+            checkRowSize(bytes);
+            group.get(i).add(value);
+        }
+        return bytes;
+    }
 
-private static void checkRowSize(long bytes) {
-if (bytes > MAX_ROW_BYTES) throw CqlException.invalid("A row of the result is larger than {} MiB; select fewer values", MAX_ROW_BYTES >> 20);
-}
+    private static void checkRowSize(long bytes) {
+        if (bytes > MAX_ROW_BYTES)
+            throw CqlException.invalid(
+                    "A row of the result is larger than {} MiB; select fewer values",
+                    MAX_ROW_BYTES >> 20);
+    }
 
     void write(Scope scope, BodyWriter out) {
         if (!json) {
             long before = out.length();
-for (Term term : terms) checkRowSize(out.value(term.evaluate(scope)).length() - before);
+            for (Term term : terms) checkRowSize(out.value(term.evaluate(scope)).length() - before);
             return;
         }
         var text = new BodyWriter();
@@ -113,7 +117,7 @@ for (Term term : terms) checkRowSize(out.value(term.evaluate(scope)).length() - 
                                     + ": "
                                     + JsonValues.print(
                                             terms.get(i).type(), terms.get(i).evaluate(scope))));
-checkRowSize(text.length());
+            checkRowSize(text.length());
         }
         out.value(text.int8('}').toBytes());
     }

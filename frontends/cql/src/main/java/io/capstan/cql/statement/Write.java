@@ -34,7 +34,13 @@ final class Write {
     void addTo(
             PartitionUpdate update, long timestamp, Function<Bytes, @Nullable RowValues> present) {
         if (plan.deletesRows) {
-for (Slice slice : slices) scope.environment().keep((long) Scope.OBJECT_BYTES + update.partitionKey().length() + slice.from().length() + slice.until().length());
+            for (Slice slice : slices)
+                scope.environment()
+                        .keep(
+                                (long) Scope.OBJECT_BYTES
+                                        + update.partitionKey().length()
+                                        + slice.from().length()
+                                        + slice.until().length());
             if (!plan.where.restrictsClustering()) update.deletePartition(timestamp);
             else for (Slice slice : slices) update.deleteRows(slice, timestamp);
             return;

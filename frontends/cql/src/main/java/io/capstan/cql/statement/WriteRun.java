@@ -32,7 +32,7 @@ final class WriteRun {
     private final long timestamp;
     private final Execution execution;
     private final Map<PartitionName, PartitionUpdate> updates = new LinkedHashMap<>();
-private @Nullable CqlException failure;
+    private @Nullable CqlException failure;
 
     WriteRun(List<Write> writes, boolean logged, long timestamp, Execution execution) {
         this.writes = writes;
@@ -95,15 +95,15 @@ private @Nullable CqlException failure;
         Bytes key = write.partitionKeys.get(keyIndex);
         var rows = new TreeMap<Bytes, RowValues>();
         Scope.Environment budget = execution.environment();
-long keptBefore = budget.keptBytes();
-RowVisitor collector =
+        long keptBefore = budget.keptBytes();
+        RowVisitor collector =
                 (_, statics, row) -> {
-try {
-if (row != null) budget.keep(row.bytes());
-} catch (CqlException tooMuch) {
-failure = tooMuch;
-return RowVisitor.Next.STOP;
-}
+                    try {
+                        if (row != null) budget.keep(row.bytes());
+                    } catch (CqlException tooMuch) {
+                        failure = tooMuch;
+                        return RowVisitor.Next.STOP;
+                    }
                     var values = new RowValues(write.plan.table, key, statics, row, 0);
                     rows.put(row == null ? Bytes.EMPTY : row.clustering(), values);
                     rows.putIfAbsent(Bytes.EMPTY, values);
@@ -125,8 +125,8 @@ return RowVisitor.Next.STOP;
                         collector,
                         execution.then(() -> {
                             if (failure != null) throw failure;
-budget.keep(keptBefore - budget.keptBytes());
-add(write, key, rows::get);
+                            budget.keep(keptBefore - budget.keptBytes());
+                            add(write, key, rows::get);
                             execution.later(() -> continueAt(writeIndex, keyIndex + 1));
                         }));
     }

@@ -163,8 +163,11 @@ public final class ClusterRowStore implements RowStore {
                                             found.getFirst(),
                                             found.subList(1, found.size()),
                                             visitor);
-                    boolean wasCut = found.size() > maxRows || found.stream().skip(1).mapToLong(LiveRow::bytes).sum() >= SerialOperation.MAX_READ_BYTES;
-if (wantsMore && wasCut && query.table().clustered())
+                    boolean wasCut =
+                            found.size() > maxRows
+                                    || found.stream().skip(1).mapToLong(LiveRow::bytes).sum()
+                                            >= SerialOperation.MAX_READ_BYTES;
+                    if (wantsMore && wasCut && query.table().clustered())
                         readSerially(
                                 new RowQuery.Partition(
                                         query.table(),

@@ -27,10 +27,10 @@ final class IndexRead {
     /// The most entries in a page; their rows are read at the same time.
     private static final int MAX_ENTRIES = 64;
 
-/// The first page has fewer, and the next ones as many as make about so many bytes of rows.
-private static final int FIRST_ENTRIES = 16;
+    /// The first page has fewer, and the next ones as many as make about so many bytes of rows.
+    private static final int FIRST_ENTRIES = 16;
 
-private static final int PAGE_BYTES = 4 << 20;
+    private static final int PAGE_BYTES = 4 << 20;
 
     /// An entry, and its row with the head once they are read.
     private static final class Candidate {
@@ -68,7 +68,7 @@ private static final int PAGE_BYTES = 4 << 20;
 
     private int limit;
     private int unread;
-private final MemoryAccount memory;
+    private final MemoryAccount memory;
     private @Nullable StoreOutcome failure;
 
     IndexRead(
@@ -83,10 +83,11 @@ private final MemoryAccount memory;
         this.level = level;
         this.rows = rows;
         memory = requests.node().memory().openAccount();
-this.done = outcome -> {
-memory.close();
-done.accept(outcome);
-};
+        this.done =
+                outcome -> {
+                    memory.close();
+                    done.accept(outcome);
+                };
         termHead = IndexEntries.headOf(query.term());
         keys = query.range().keys();
         nowSeconds = requests.nowSeconds();
@@ -111,7 +112,7 @@ done.accept(outcome);
     private void advance() {
         while (!rows.isStopped() && !candidates.isEmpty()) if (!show(candidates.remove())) return;
         memory.release(memory.heldBytes());
-deleteOutdated();
+        deleteOutdated();
         if (rows.isStopped() || slices.isEmpty()) done.accept(StoreOutcome.DONE);
         else
             requests.withTable(
@@ -163,10 +164,11 @@ deleteOutdated();
                 new Query.Get(wanted),
                 level,
                 page -> {
-                    long bytes = 1 + page.rows().stream().mapToLong(row -> row.value().length()).sum();
-limit = Math.clamp(PAGE_BYTES / bytes, 1, limit);
-if (memory.tryTake(bytes)) candidate.rows.addAll(page.rows());
-else failure = TableRequests.NO_MEMORY;
+                    long bytes =
+                            1 + page.rows().stream().mapToLong(row -> row.value().length()).sum();
+                    limit = Math.clamp(PAGE_BYTES / bytes, 1, limit);
+                    if (memory.tryTake(bytes)) candidate.rows.addAll(page.rows());
+                    else failure = TableRequests.NO_MEMORY;
                     if (page.continuation().isEmpty()) rowRead();
                     else fetch(table, candidate, List.of(candidate.key));
                 },

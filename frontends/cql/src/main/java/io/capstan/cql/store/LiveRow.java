@@ -13,18 +13,19 @@ public record LiveRow(Bytes clustering, Cells cells) {
 
     private static final long CELL_BYTES = 24;
 
-public boolean isEmpty() {
+    public boolean isEmpty() {
         return cells.isEmpty();
     }
 
     /// About its size in memory.
-public long bytes() {
-long bytes = clustering.length();
-for (Cell cell : cells.all()) bytes += CELL_BYTES + cell.element().length() + cell.value().length();
-return bytes;
-}
+    public long bytes() {
+        long bytes = clustering.length();
+        for (Cell cell : cells.all())
+            bytes += CELL_BYTES + cell.element().length() + cell.value().length();
+        return bytes;
+    }
 
-/// The cell of a column that is not a collection; null if it has no value.
+    /// The cell of a column that is not a collection; null if it has no value.
     public @Nullable Cell cell(int column) {
         return cells.find(column, Bytes.EMPTY);
     }

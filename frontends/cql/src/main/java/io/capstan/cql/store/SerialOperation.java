@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class SerialOperation {
     private static final int MAX_PAUSE_DOUBLINGS = 5;
 
-/// With so many bytes of rows, the round of a serial read ends, and a conditional write is refused.
-static final int MAX_READ_BYTES = 16 << 20;
+    /// With so many bytes of rows, the round of a serial read ends, and a conditional write is
+    /// refused.
+    static final int MAX_READ_BYTES = 16 << 20;
 
     /// Gets the rows, and the timestamp for a write.
     @FunctionalInterface
@@ -52,8 +53,8 @@ static final int MAX_READ_BYTES = 16 << 20;
     private SerialQueues.Queue queue = new SerialQueues.Queue();
     private Runnable release = () -> {};
     private int attempts;
-private final MemoryAccount memory;
-private @Nullable StoreOutcome tooMuch;
+    private final MemoryAccount memory;
+    private @Nullable StoreOutcome tooMuch;
 
     SerialOperation(
             TableRequests requests,
@@ -70,7 +71,7 @@ private @Nullable StoreOutcome tooMuch;
         this.decider = decider;
         this.levels = levels;
         this.done = done;
-memory = requests.node().memory().openAccount();
+        memory = requests.node().memory().openAccount();
         key = RowWrite.headOf(query.partitionKey());
         deadlineNanos = requests.deadlineNanos();
     }
@@ -116,7 +117,7 @@ memory = requests.node().memory().openAccount();
 
     private void readRows(Register register) {
         memory.release(memory.heldBytes());
-List<LiveRow> rows = new ArrayList<>();
+        List<LiveRow> rows = new ArrayList<>();
         LiveRow[] statics = {LiveRow.NONE};
         RowAssembler assembler =
                 new RowAssembler(
@@ -137,7 +138,7 @@ List<LiveRow> rows = new ArrayList<>();
                         assembler,
                         outcome -> {
                             if (tooMuch != null) finish(tooMuch);
-else if (outcome instanceof StoreOutcome.Done)
+                            else if (outcome instanceof StoreOutcome.Done)
                                 decide(register, statics[0], rows, assembler.newestTimestamp());
                             else fail(outcome);
                         })
@@ -145,13 +146,18 @@ else if (outcome instanceof StoreOutcome.Done)
     }
 
     private boolean hasRoomAfter(LiveRow row) {
-if (!memory.tryTake(row.bytes())) tooMuch = TableRequests.NO_MEMORY;
-boolean isFull = memory.heldBytes() >= MAX_READ_BYTES;
-if (isFull && levels.step == StoreOutcome.Step.CAS) tooMuch = new StoreOutcome.Invalid("The rows of the conditions are larger than " + MAX_READ_BYTES + " bytes; use a smaller batch");
-return tooMuch == null && !isFull;
-}
+        if (!memory.tryTake(row.bytes())) tooMuch = TableRequests.NO_MEMORY;
+        boolean isFull = memory.heldBytes() >= MAX_READ_BYTES;
+        if (isFull && levels.step == StoreOutcome.Step.CAS)
+            tooMuch =
+                    new StoreOutcome.Invalid(
+                            "The rows of the conditions are larger than "
+                                    + MAX_READ_BYTES
+                                    + " bytes; use a smaller batch");
+        return tooMuch == null && !isFull;
+    }
 
-/// The clock has only milliseconds, so the write also follows the plain writes that it has
+    /// The clock has only milliseconds, so the write also follows the plain writes that it has
     /// seen. It leaves room for the deletion of a collection, one microsecond earlier.
     private void decide(Register register, LiveRow statics, List<LiveRow> rows, long newestSeen) {
         long timestamp =
@@ -274,7 +280,7 @@ return tooMuch == null && !isFull;
 
     private void finish(StoreOutcome outcome) {
         memory.close();
-release.run();
+        release.run();
         done.accept(outcome);
     }
 }

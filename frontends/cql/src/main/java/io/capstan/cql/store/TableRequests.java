@@ -30,7 +30,7 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
 
     static final StoreOutcome NO_MEMORY = new StoreOutcome.Overloaded(Cluster.NO_MEMORY.message());
 
-private static final Duration CATALOG_POLL = Duration.ofMillis(10);
+    private static final Duration CATALOG_POLL = Duration.ofMillis(10);
     private static final List<Consistency> EVENTUAL = List.of(Consistency.EVENTUAL);
     private static final List<Consistency> LINEARIZABLE = List.of(Consistency.LINEARIZABLE);
 

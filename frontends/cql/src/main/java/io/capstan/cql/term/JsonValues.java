@@ -62,7 +62,10 @@ public final class JsonValues {
         var quoted = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
             char each = text.charAt(i);
-            int escape = each >= ' ' && each != '"' && each != '\\' ? -1 : "\"\\\b\f\n\r\t".indexOf(each);
+            int escape =
+                    each >= ' ' && each != '"' && each != '\\'
+                            ? -1
+                            : "\"\\\b\f\n\r\t".indexOf(each);
             if (escape >= 0) quoted.append('\\').append("\"\\bfnrt".charAt(escape));
             else if (each < ' ')
                 quoted.append("\\u").append(HexFormat.of().withUpperCase().toHexDigits(each));

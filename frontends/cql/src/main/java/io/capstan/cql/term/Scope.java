@@ -19,19 +19,20 @@ public final class Scope {
 
         long randomLong();
 
-/// Counts bytes that stay until the answer, or are given up if the number is negative. Throws if they are too many.
-void keep(long bytes);
+        /// Counts bytes that stay until the answer, or are given up if the number is negative.
+        /// Throws if they are too many.
+        void keep(long bytes);
 
-long keptBytes();
+        long keptBytes();
 
-/// Counts work on the event loop. Throws if it is too much.
-void computed(long bytes);
+        /// Counts work on the event loop. Throws if it is too much.
+        void computed(long bytes);
     }
 
     /// About what a key, a value or a cell costs beside its bytes.
-public static final int OBJECT_BYTES = 24;
+    public static final int OBJECT_BYTES = 24;
 
-/// A row as selectors see it.
+    /// A row as selectors see it.
     public interface Source {
         @Nullable Bytes value(Column column);
 
@@ -73,10 +74,10 @@ public static final int OBJECT_BYTES = 24;
     }
 
     void countComputed(@Nullable Bytes value) {
-environment.computed(OBJECT_BYTES + (value == null ? 0L : value.length()));
-}
+        environment.computed(OBJECT_BYTES + (value == null ? 0L : value.length()));
+    }
 
-@Nullable Bytes column(Column column) {
+    @Nullable Bytes column(Column column) {
         return row == null ? null : row.value(column);
     }
 

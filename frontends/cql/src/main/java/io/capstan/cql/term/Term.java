@@ -21,8 +21,8 @@ public sealed interface Term {
     record Constant(CqlType type, @Nullable Bytes value) implements Term {
         @Override
         public @Nullable Bytes evaluate(Scope scope) {
-scope.countComputed(value);
-return value;
+            scope.countComputed(value);
+            return value;
         }
     }
 
@@ -31,7 +31,7 @@ return value;
         public @Nullable Bytes evaluate(Scope scope) {
             if (isUnset(scope)) throw invalid("Invalid unset value for column {}", name);
             Bytes value = scope.bound(marker);
-scope.countComputed(value);
+            scope.countComputed(value);
             return value == null ? null : Validation.validate(type, value);
         }
 
@@ -53,7 +53,7 @@ scope.countComputed(value);
         @Override
         public @Nullable Bytes evaluate(Scope scope) {
             Bytes value = formula.apply(scope);
-scope.countComputed(value);
+            scope.countComputed(value);
             if (value != null && value.length() > MAX_BYTES)
                 throw invalid("A computed value is larger than {} bytes", MAX_BYTES);
             return value;

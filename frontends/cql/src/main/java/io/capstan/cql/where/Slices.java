@@ -34,8 +34,10 @@ final class Slices {
             List<Slice> within = List.of(whole ? Slice.of(prefix) : beginningWith(prefix));
             for (Restriction bound : restrictions.subList(equalities.size(), restrictions.size()))
                 within = intersect(within, beyond(prefix, bound, scope));
-            if (!last.isEquality()) for (Slice slice : within) scope.environment().keep((long) slice.from().length() + slice.until().length());
-slices.addAll(within);
+            if (!last.isEquality())
+                for (Slice slice : within)
+                    scope.environment().keep((long) slice.from().length() + slice.until().length());
+            slices.addAll(within);
         }
         return slices;
     }

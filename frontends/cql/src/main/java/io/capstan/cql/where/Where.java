@@ -339,13 +339,16 @@ public final class Where {
                 for (List<Bytes> choice : choices) {
                     var both = new ArrayList<>(head);
                     both.addAll(choice);
-if (combinations.size() * choices.size() > 1) scope.environment().computed((long) Long.BYTES * both.size());
+                    if (combinations.size() * choices.size() > 1)
+                        scope.environment().computed((long) Long.BYTES * both.size());
                     longer.add(both);
                 }
             }
             combinations = longer;
         }
-for (List<Bytes> key : combinations) for (Bytes part : key) scope.environment().keep((long) Scope.OBJECT_BYTES + part.length());
+        for (List<Bytes> key : combinations)
+            for (Bytes part : key)
+                scope.environment().keep((long) Scope.OBJECT_BYTES + part.length());
         return combinations;
     }
 

@@ -13,41 +13,75 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RequestBoundsTest {
-private static final String LARGE = "'" + "x".repeat(60_000) + "'";
-private static final String MANY = IntStream.range(0, 3000).mapToObj(Integer::toString).collect(Collectors.joining(",", "(", ")"));
+    private static final String LARGE = "'" + "x".repeat(60_000) + "'";
+    private static final String MANY =
+            IntStream.range(0, 3000)
+                    .mapToObj(Integer::toString)
+                    .collect(Collectors.joining(",", "(", ")"));
 
-private final GatewayCluster cluster = TestClient.cluster("");
-private final TestClient client = new TestClient(cluster, 1);
-private final NodeMemory memory = cluster.gateways().node(1).memory();
+    private final GatewayCluster cluster = TestClient.cluster("");
+    private final TestClient client = new TestClient(cluster, 1);
+    private final NodeMemory memory = cluster.gateways().node(1).memory();
 
-RequestBoundsTest() {
-client.run("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy'}", "CREATE TABLE k.t (p int, c int, d text, v text, PRIMARY KEY (p, c, d))", "INSERT INTO k.t (p, c, d, v) VALUES (0, 0, '', " + LARGE + ")");
-}
+    RequestBoundsTest() {
+        client.run(
+                "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy'}",
+                "CREATE TABLE k.t (p int, c int, d text, v text, PRIMARY KEY (p, c, d))",
+                "INSERT INTO k.t (p, c, d, v) VALUES (0, 0, '', " + LARGE + ")");
+    }
 
-private void assertRefused(String statement, ErrorKind kind, String reason) {
-long used = memory.usedBytes();
-assertThatThrownBy(() -> client.run(statement)).hasMessageContaining(reason).isInstanceOfSatisfying(CqlException.class, error -> assertThat(error.kind()).isEqualTo(kind));
-assertThat(memory.usedBytes()).isLessThanOrEqualTo(used);
-}
+    private void assertRefused(String statement, ErrorKind kind, String reason) {
+        long used = memory.usedBytes();
+        assertThatThrownBy(() -> client.run(statement))
+                .hasMessageContaining(reason)
+                .isInstanceOfSatisfying(
+                        CqlException.class, error -> assertThat(error.kind()).isEqualTo(kind));
+        assertThat(memory.usedBytes()).isLessThanOrEqualTo(used);
+    }
 
-@Test
-void anInListCannotMultiplyValuesOrKeys() {
-for (String start : List.of("UPDATE k.t SET v = " + LARGE + " WHERE d = ''", "SELECT v FROM k.t WHERE d = " + LARGE, "DELETE FROM k.t WHERE d > " + LARGE))
-assertRefused(start + " AND p = 1 AND c IN " + MANY, ErrorKind.INVALID, "keys, values and rows");
-assertRefused("DELETE FROM k.t WHERE c = 1 AND d > " + LARGE + " AND p IN " + MANY, ErrorKind.INVALID, "keys, values and rows");
-}
+    @Test
+    void anInListCannotMultiplyValuesOrKeys() {
+        for (String start :
+                List.of(
+                        "UPDATE k.t SET v = " + LARGE + " WHERE d = ''",
+                        "SELECT v FROM k.t WHERE d = " + LARGE,
+                        "DELETE FROM k.t WHERE d > " + LARGE))
+            assertRefused(
+                    start + " AND p = 1 AND c IN " + MANY,
+                    ErrorKind.INVALID,
+                    "keys, values and rows");
+        assertRefused(
+                "DELETE FROM k.t WHERE c = 1 AND d > " + LARGE + " AND p IN " + MANY,
+                ErrorKind.INVALID,
+                "keys, values and rows");
+    }
 
-@Test
-void selectorsCannotMultiplyARow() {
-assertRefused("SELECT " + "v, ".repeat(3000) + "p FROM k.t", ErrorKind.INVALID, "A row of the result");
-assertRefused("SELECT " + "max(v), ".repeat(3000) + "p FROM k.t", ErrorKind.INVALID, "A row of the result");
-assertRefused("SELECT " + "collection_count([v]), ".repeat(3000) + "p FROM k.t", ErrorKind.INVALID, "computes more than");
-}
+    @Test
+    void selectorsCannotMultiplyARow() {
+        assertRefused(
+                "SELECT " + "v, ".repeat(3000) + "p FROM k.t",
+                ErrorKind.INVALID,
+                "A row of the result");
+        assertRefused(
+                "SELECT " + "max(v), ".repeat(3000) + "p FROM k.t",
+                ErrorKind.INVALID,
+                "A row of the result");
+        assertRefused(
+                "SELECT " + "collection_count([v]), ".repeat(3000) + "p FROM k.t",
+                ErrorKind.INVALID,
+                "computes more than");
+    }
 
-@Test
-void aNodeWithoutMemoryRefusesLargeStatementsAndServesSmallOnes() {
-memory.add(memory.limitBytes() - (1 << 20));
-assertRefused("UPDATE k.t SET v = '" + "x".repeat(1000) + "' WHERE d = '' AND p = 1 AND c IN " + MANY, ErrorKind.OVERLOADED, "memory");
-assertThat(client.select("c FROM k.t WHERE p = 1")).isEmpty();
-}
+    @Test
+    void aNodeWithoutMemoryRefusesLargeStatementsAndServesSmallOnes() {
+        memory.add(memory.limitBytes() - (1 << 20));
+        assertRefused(
+                "UPDATE k.t SET v = '"
+                        + "x".repeat(1000)
+                        + "' WHERE d = '' AND p = 1 AND c IN "
+                        + MANY,
+                ErrorKind.OVERLOADED,
+                "memory");
+        assertThat(client.select("c FROM k.t WHERE p = 1")).isEmpty();
+    }
 }

@@ -1,12 +1,15 @@
 package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.ClusterSettings;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.policy.QuorumSizes;
+import io.capstan.core.policy.WeakerWrites;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
@@ -23,7 +26,8 @@ import java.util.function.Predicate;
 /// | `raft`; `quorum` that is linearizable or conditional | safe | safe |
 /// | `quorum` with a quorum of one, or sloppy | not safe | must wait for it |
 /// | `quorum` with `local_majority` | not safe if the silent ones are a majority in a region | must wait for it then |
-/// | `quorum` with majorities | not safe, because a request may ask for `one` | safe |
+/// | `quorum` with majorities, of SQL or DynamoDB ([WeakerWrites]) | safe | safe |
+/// | any other `quorum` with majorities | not safe, because a request may ask for `one` | safe |
 final class HandOver {
     private HandOver() {}
 
@@ -39,7 +43,8 @@ final class HandOver {
                                     Obstacle.Cause.NO_MAJORITY,
                                     table + " has a shard without a quorum"));
         if (!shard.holdsRowsOn(leaving)) return Optional.empty();
-        QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
+        TableEntry entry = catalog.table(shard.table()).orElseThrow();
+        QuorumSizes sizes = new QuorumSizes(entry.policy());
         long silent = silentHolders(shard, answers);
         // A new replica takes over only after it has met every read quorum, write quorum and
         // majority.
@@ -51,8 +56,14 @@ final class HandOver {
                     new Obstacle(
                             Obstacle.Cause.SMALL_QUORUM,
                             table + " may have acknowledged writes that no live replica holds"));
+        // Earlier programs accept weaker writes to every table.
+        boolean keepsQuorum =
+                catalog.clusterVersion() >= Feature.DECLARED_REPLICAS.since()
+                        && WeakerWrites.areExcluded(entry.name(), entry.policy());
         boolean mayHoldOnlyCopy =
-                !answers.test(leaving) && silent >= sizes.writeQuorum(ReplicaCount.ONE);
+                !keepsQuorum
+                        && !answers.test(leaving)
+                        && silent >= sizes.writeQuorum(ReplicaCount.ONE);
         if (mayHoldOnlyCopy && !ClusterSettings.of(catalog.rows()).trustsWriteQuorum())
             return Optional.of(
                     new Obstacle(

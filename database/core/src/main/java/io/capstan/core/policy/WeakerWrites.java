@@ -1,0 +1,34 @@
+package io.capstan.core.policy;
+
+import io.capstan.core.Internal;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.quorum.ReplicaCount;
+
+/// Says where a write may ask for fewer replicas than its table's `write_quorum`. A silent replica
+/// may hold the only copy of such a write, so healing cannot give that replica up.
+@Internal
+public final class WeakerWrites {
+    private static final String SQL_STORAGE = "sql.";
+
+    private WeakerWrites() {}
+
+    /// SQL and DynamoDB's API cannot name a number of replicas, and nodes refuse a weaker write
+    /// that passes them by.
+    public static boolean areExcluded(String table, TablePolicy policy) {
+        return table.startsWith(SQL_STORAGE)
+                || GatewayTables.gatewayOf(table, policy.keepsPrefixes())
+                        .filter("dynamodb"::equals)
+                        .isPresent();
+    }
+
+    /// Whether a write that names this count is refused.
+    public static boolean isRefused(String table, TablePolicy policy, ReplicaCount asked) {
+        if (asked.equals(ReplicaCount.AS_TABLE)
+                || policy.quorum().isEmpty()
+                || !areExcluded(table, policy)) return false;
+        var sizes = new QuorumSizes(policy);
+        return sizes.writesLocally(ReplicaCount.AS_TABLE)
+                ? !asked.isLocal() && !asked.equals(ReplicaCount.ALL)
+                : sizes.writeQuorum(asked) < sizes.writeQuorum(ReplicaCount.AS_TABLE);
+    }
+}
