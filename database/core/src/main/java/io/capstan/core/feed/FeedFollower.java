@@ -216,7 +216,11 @@ public final class FeedFollower {
 
     /// Whether every shard has accepted the feed. Each write that begins from then on is delivered.
     public boolean isOpen() {
-        if (!isOpen) isOpen = ranges.all().stream().allMatch(range -> range.isConfirmed);
+        // A range whose first page has changes is not polled again before the feed is open.
+        if (!isOpen)
+            isOpen =
+                    ranges.all().stream()
+                            .allMatch(range -> range.isConfirmed || range.page != null);
         return isOpen;
     }
 

@@ -65,6 +65,18 @@ final class FeedFollowerTest {
     }
 
     @Test
+    void aFeedOpensAlthoughTheFirstOfSeveralShardsAnswersWithChanges() {
+        answer(
+                polls().getFirst(),
+                utf8("m"),
+                20,
+                FeedChange.written(utf8("k"), new HybridTime(15), Optional.empty()));
+        assertThat(follower.isOpen()).isFalse();
+        answer(polls().getFirst(), Bytes.EMPTY, 20);
+        assertThat(follower.isOpen()).isTrue();
+    }
+
+    @Test
     void aSplitGivesTwoPollsAndAMergeOneAgain() {
         answer(polls().getFirst(), utf8("m"), 10);
         List<FeedFollower.NumberedPoll> halves = polls();

@@ -5,6 +5,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -175,21 +177,38 @@ public final class BlockWriter {
     private void awaitOldest() {
         SentBlock block = inFlight.removeFirst();
         bytesInFlight -= block.bytes();
+        await(block.rows(), block.result());
+    }
+
+    private void await(List<Mutation> rows, CompletableFuture<?> sent) {
         long untilNanos = client.runtime().monotonicNanos() + OVERLOAD_PATIENCE.toNanos();
-        CompletableFuture<?> result = block.result();
+        CompletableFuture<?> result = sent;
         while (true) {
             while (!endsSoon(result)) whileWaiting.run();
             try {
                 CapstanClient.await(result);
                 return;
             } catch (CapstanException failure) {
+                if (rows.size() > 1
+                        && failure.code().equals(Optional.of(ErrorCode.VALUE_TOO_LARGE))) {
+                    sendInHalves(rows);
+                    return;
+                }
                 Duration pause = failure.retryAfter().orElseThrow(() -> failure);
                 if (client.runtime().monotonicNanos() - untilNanos > 0) throw failure;
                 client.runtime().sleep(pause);
             }
             whileWaiting.run();
-            result = sender.send(block.rows()).toCompletableFuture();
+            result = sender.send(rows).toCompletableFuture();
         }
+    }
+
+    /// A memory table takes only a part of its size in one write.
+    private void sendInHalves(List<Mutation> rows) {
+        int middle = rows.size() / 2;
+        for (List<Mutation> half :
+                List.of(rows.subList(0, middle), rows.subList(middle, rows.size())))
+            await(half, sender.send(half).toCompletableFuture());
     }
 
     /// After an interrupt the caller waits without checks, and the interrupt stays set.

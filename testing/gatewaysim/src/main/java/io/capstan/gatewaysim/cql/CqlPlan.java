@@ -1,6 +1,7 @@
 package io.capstan.gatewaysim.cql;
 
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.cql.CqlGateway;
 import io.capstan.sim.fault.FaultKind;
@@ -27,6 +28,17 @@ public record CqlPlan() implements ExternalWorkload {
     @Override
     public List<TableSpec> tables(SimulationConfig drawn) {
         return List.of(new TableSpec("other", 1, drawn.tables().getFirst().policy().replicas()));
+    }
+
+    /// In half of the runs rows are so small that batches fill them.
+    @Override
+    public SimulationConfig adjust(SimulationConfig drawn) {
+        Randomness random = new Randomness(drawn.seed()).stream("row size");
+        return random.nextBoolean()
+                ? drawn
+                : drawn.with(
+                        drawn.replication()
+                                .withMaxCellRowBytes((int) random.between(4_096, 16_384)));
     }
 
     /// That fault needs a busy log, and quorum tables have none.

@@ -147,7 +147,14 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
 
     /// `#` stands for the keyspace.
     private List<List<@Nullable Long>> execute(String statement) {
-        GatewayNodes gateways = cluster.gateways(GatewayKind.CQL, CqlGateway::new);
+        GatewayNodes gateways =
+                cluster.gateways(
+                        GatewayKind.CQL,
+                        node ->
+                                new CqlGateway(
+                                        node,
+                                        cluster.world.options().replication().maxCellRowBytes()
+                                                / 2));
         int place = cluster.anyOf(gateways.serving());
         String text = statement.replace("#", name);
         Answer answer =

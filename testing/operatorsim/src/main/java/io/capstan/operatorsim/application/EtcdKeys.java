@@ -171,7 +171,7 @@ final class EtcdKeys implements Application {
                     exchange(
                                     "Watch/Watch",
                                     request,
-                                    call -> call.within(cluster.world, FeedFollower.WAIT))
+                                    call -> call.within(cluster.world, KeyValueFollower.WAIT))
                             .messages()) {
                 Watch.WatchResponse response = Protobuf.decode(Watch.WatchResponse.class, message);
                 if (response.canceled())

@@ -144,6 +144,6 @@ class KeyValues implements Application {
 
     @Override
     public Optional<Follower> follower() {
-        return Optional.of(new FeedFollower(cluster, name));
+        return Optional.of(new KeyValueFollower(cluster, name));
     }
 }

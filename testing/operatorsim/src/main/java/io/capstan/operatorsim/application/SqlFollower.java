@@ -30,15 +30,15 @@ final class SqlFollower implements Follower {
     public Optional<String> advance(SortedMap<Integer, Long> mirror) {
         return cluster.call(process -> {
             try (SqlFeed feed = open(process.client())) {
-                long end = cluster.threads.nowMillis() + FeedFollower.WAIT.toMillis();
+                long end = cluster.threads.nowMillis() + KeyValueFollower.WAIT.toMillis();
                 while (cluster.threads.nowMillis() < end) {
-                    for (String line : feed.next(FeedFollower.WAIT).lines())
+                    for (String line : feed.next(KeyValueFollower.WAIT).lines())
                         apply(JsonText.parse(Bytes.utf8(line)), mirror);
                     cursor = feed.cursor();
                 }
                 return Optional.empty();
             } catch (CapstanException error) {
-                return FeedFollower.endOf(error);
+                return KeyValueFollower.endOf(error);
             }
         });
     }

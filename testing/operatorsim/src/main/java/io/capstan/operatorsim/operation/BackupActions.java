@@ -1,7 +1,9 @@
 package io.capstan.operatorsim.operation;
 
+import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
@@ -9,6 +11,7 @@ import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.node.Protocols;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.cluster.Cluster;
@@ -31,6 +34,9 @@ import java.util.stream.Stream;
 public final class BackupActions {
     /// Each key has a state in it that it had between the two times.
     private record Backup(Manifest manifest, long fromMillis, long toMillis) {}
+
+    /// A setting without effect, which must reach the new cluster.
+    private static final long SPLIT_LOAD = 4_321;
 
     private final Subject subject;
     private final Cluster cluster;
@@ -73,22 +79,27 @@ public final class BackupActions {
                         "a backup",
                         () -> {
                             long from = threads.nowMillis();
-                            List<String> notices = new ArrayList<>();
+
                             Manifest manifest =
                                     cluster.call(process ->
                                             new BackupJob(
                                                             process.client(),
                                                             files,
-                                                            new Progress(0, notices::add))
+                                                            new Progress(0, threads::trace))
                                                     .run(
                                                             TableSelection.ALL,
                                                             since,
                                                             Optional.empty()));
-                            threads.trace("has saved " + manifest.rows() + " rows " + notices);
+                            threads.trace(
+                                    "has saved " + manifest.rows() + " rows " + manifest.gaps());
+                            Failure.unless(
+                                    manifest.gaps().stream().noneMatch(Gap::isLeftOut),
+                                    manifest.gaps()::toString);
                             boolean mayLack =
                                     subject.kind.promise() == Kind.Promise.KEPT
-                                            && notices.stream()
-                                                    .anyMatch(notice -> notice.contains("orders"));
+                                            && manifest.gaps().stream()
+                                                    .map(Gap::table)
+                                                    .anyMatch(subject.application::uses);
                             return new Backup(manifest, mayLack ? 0 : from, threads.nowMillis());
                         });
         latest = Optional.of(backup.manifest());
@@ -171,9 +182,11 @@ public final class BackupActions {
                         ? threads.get("reading the table", clients::lastingRows)
                         : new TreeMap<>();
         List<String> workload = threads.get("reading the workload's tables", this::readWorkload);
+        cluster.set("split.load=" + SPLIT_LOAD);
         Backup backup = save();
         moveOn();
         replaceCluster();
+        restoreSettings(backup);
         if (subject.kind.promise() != Kind.Promise.NONE) subject.perhapsCrashWithin(2_000);
         restore(
                 backup.manifest().tables().stream()
@@ -198,6 +211,17 @@ public final class BackupActions {
         clients.awaitExpiries();
         new PlainTables(subject).writeToEach();
         return true;
+    }
+
+    private void restoreSettings(Backup backup) {
+        var saved = new SavedSettings(backup.manifest().settings());
+        threads.retry(
+                "restoring the settings",
+                () -> cluster.run(client -> saved.restore(client, false, threads::trace)));
+        threads.require(
+                ClusterSettings.of(cluster.catalog().rows()).splitLoad() == SPLIT_LOAD,
+                ViolationCollector.LOST_WRITE,
+                () -> "the new cluster lacks a setting of the old one");
     }
 
     private static List<String> without(List<String> lines, List<String> others) {

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /// Follows a feed, and continues from its cursor.
-final class FeedFollower implements Follower {
+final class KeyValueFollower implements Follower {
     static final Duration WAIT = Duration.ofMillis(300);
 
     private final Cluster cluster;
     private final String table;
     private FeedOptions position = FeedOptions.DEFAULT.withFirstScan();
 
-    FeedFollower(Cluster cluster, String table) {
+    KeyValueFollower(Cluster cluster, String table) {
         this.cluster = cluster;
         this.table = table;
     }
