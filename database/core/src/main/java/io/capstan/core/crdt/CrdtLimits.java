@@ -21,5 +21,11 @@ final class CrdtLimits {
     /// network repeats a frame. Older ones are forgotten.
     static final int MAX_CONFIRMED_UPDATES = 16;
 
+    /// The most updates, and bytes of them, in a row's [UpdateArchive]. Further ones stay in the
+    /// row. Guarantee cards state the first number.
+    static final int MAX_ARCHIVED_UPDATES = 1_000_000;
+
+    static final long MAX_ARCHIVED_BYTES = 128 << 20;
+
     private CrdtLimits() {}
 }

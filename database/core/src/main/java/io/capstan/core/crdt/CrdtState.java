@@ -1,14 +1,18 @@
 package io.capstan.core.crdt;
 
 import io.capstan.core.crdt.Contribution.Increments;
+import io.capstan.core.id.RequestId;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,6 +30,7 @@ final class CrdtState {
     final NavigableMap<Place, NavigableMap<Dot, Contribution>> places = new TreeMap<>();
 
     final RecentUpdates updates = new RecentUpdates();
+    final UpdateArchive archive = new UpdateArchive();
 
     /// The join of all versions of the row.
     static CrdtState of(VersionedRow row) {
@@ -59,9 +64,33 @@ final class CrdtState {
                 else if (!hasRemoved(place, each)) put(place, each.getKey(), each.getValue());
             }
         });
+        List<RequestId> archived = archivedOf(other);
+        archived.addAll(other.archivedOf(this));
+        UpdateArchive.join(this, other);
         clock = clock.merge(other.clock);
         updates.join(other.updates);
+        archived.forEach(updates.records::remove);
         completeRemovals();
+    }
+
+    /// The records of the other state that this one has moved to its archive.
+    private List<RequestId> archivedOf(CrdtState other) {
+        List<RequestId> ids = new ArrayList<>();
+        other.updates.records.forEach((id, record) -> {
+            if (!record.isDuplicated()
+                    && archive.mayHold(record)
+                    && !updates.records.containsKey(id)) ids.add(id);
+        });
+        return ids;
+    }
+
+    Set<Dot> replacingAdditions() {
+        Set<Dot> dots = new TreeSet<>();
+        for (Map<Dot, Contribution> contributions : places.values())
+            for (Contribution each : contributions.values())
+                if (each instanceof Contribution.Addition addition)
+                    addition.replacedBy().ifPresent(dots::add);
+        return dots;
     }
 
     private boolean hasRemoved(Place place, Map.Entry<Dot, Contribution> contribution) {
@@ -145,7 +174,9 @@ final class CrdtState {
 
     /// Drops what no concurrent state and no retry needs any more. The value stays as it is.
     void forget(Horizon horizon) {
-        updates.forget(horizon, this::isCountedRight);
+        archive.forget(horizon);
+        // A later search would find the archived copies again, without their corrections.
+        updates.forget(horizon, record -> isCountedRight(record) && !archive.mayHold(record));
         TreeSet<Dot> remembered = new TreeSet<>();
         updates.records.values().forEach(record -> remembered.addAll(record.copies()));
         for (Map<Dot, Contribution> contributions : places.values()) {

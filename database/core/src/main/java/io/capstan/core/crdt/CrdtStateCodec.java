@@ -25,10 +25,21 @@ import java.util.TreeSet;
 final class CrdtStateCodec {
     private static final int VERSION = 1;
 
+    /// Adds the archive, and the time of each record.
+    private static final int WITH_ARCHIVE = 2;
+
     private CrdtStateCodec() {}
 
     static Bytes encode(CrdtState state) {
-        WireWriter out = new WireWriter().u8(VERSION).varint(state.places.size());
+        boolean hasArchive = !state.archive.isEmpty();
+        boolean hasTimes =
+                hasArchive
+                        || state.updates.records.values().stream()
+                                .anyMatch(record -> record.appliedMillis() != 0);
+        WireWriter out = new WireWriter().u8(hasTimes ? WITH_ARCHIVE : VERSION);
+        if (hasTimes) out.bool(hasArchive);
+        if (hasArchive) state.archive.write(out);
+        out.varint(state.places.size());
         state.places.forEach((place, contributions) -> {
             place.write(out);
             out.varint(contributions.size());
@@ -41,15 +52,18 @@ final class CrdtStateCodec {
         out.varint(state.updates.records.size());
         state.updates.records.forEach((id, record) -> {
             RequestIdCodec.INSTANCE.write(id, out);
-            write(record, out);
+            write(record, hasTimes, out);
         });
         return out.bytes();
     }
 
     static CrdtState decode(RowVersion version) {
         WireReader in = new WireReader(version.value().orElse(version.resultCache()));
-        if (in.u8() != VERSION) throw new MalformedDataException("unknown version of a CRDT");
+        int format = in.u8();
+        if (format != VERSION && format != WITH_ARCHIVE)
+            throw new MalformedDataException("unknown version of a CRDT");
         CrdtState state = new CrdtState();
+        if (format == WITH_ARCHIVE && in.bool()) state.archive.read(in);
         state.clock = version.past().with(version.dot());
         for (int places = in.count(); places > 0; places--) {
             Place place = Place.read(in);
@@ -59,10 +73,25 @@ final class CrdtStateCodec {
         state.updates.forgottenCopies = VectorClockCodec.INSTANCE.read(in);
         for (int i = in.count(); i > 0; i--) {
             RequestId id = RequestIdCodec.INSTANCE.read(in);
-            state.updates.records.put(id, readRecord(in));
+            state.updates.records.put(id, readRecord(in, format == WITH_ARCHIVE));
         }
         in.requireEnd();
         return state;
+    }
+
+    static boolean hasArchive(RowVersion version) {
+        Bytes encoded = version.value().orElse(version.resultCache());
+        return encoded.at(0) == WITH_ARCHIVE && encoded.at(1) != 0;
+    }
+
+    static Bytes encode(UpdateRecord record) {
+        WireWriter out = new WireWriter();
+        write(record, true, out);
+        return out.take();
+    }
+
+    static UpdateRecord decodeRecord(Bytes encoded) {
+        return readRecord(new WireReader(encoded), true);
     }
 
     private static void write(Contribution contribution, WireWriter out) {
@@ -112,7 +141,7 @@ final class CrdtStateCodec {
         return new Increments.Removed(DotCodec.INSTANCE.read(in), Tally.read(in), in.varint());
     }
 
-    private static void write(UpdateRecord record, WireWriter out) {
+    private static void write(UpdateRecord record, boolean withTime, WireWriter out) {
         out.varint(record.copies().size());
         record.copies().forEach(dot -> DotCodec.INSTANCE.write(dot, out));
         out.varint(record.increments().size());
@@ -128,9 +157,10 @@ final class CrdtStateCodec {
                             });
                 });
         out.varint(record.keepUntilMillis()).varint(record.lastRetried());
+        if (withTime) out.varint(record.appliedMillis());
     }
 
-    private static UpdateRecord readRecord(WireReader in) {
+    private static UpdateRecord readRecord(WireReader in, boolean withTime) {
         TreeSet<Dot> copies = new TreeSet<>();
         for (int i = in.count(); i > 0; i--) copies.add(DotCodec.INSTANCE.read(in));
         TreeMap<Place, UpdateRecord.Increment> increments = new TreeMap<>();
@@ -142,6 +172,7 @@ final class CrdtStateCodec {
                 corrections.put(DotCodec.INSTANCE.read(in), in.i64());
             increments.put(place, new UpdateRecord.Increment(amount, corrections));
         }
-        return new UpdateRecord(copies, increments, in.varint(), in.varint());
+        return new UpdateRecord(
+                copies, increments, in.varint(), in.varint(), withTime ? in.varint() : 0);
     }
 }

@@ -15,6 +15,8 @@ import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ public final class CrdtWrite {
             TableId table, HybridTime now, Horizon horizon, long versionAgeMillis) {}
 
     private final Coordinator coordinator;
+    private final Archiving archiving;
     private final RequestTag tag;
     private final Bytes key;
     private final CrdtState state;
@@ -34,6 +37,7 @@ public final class CrdtWrite {
     private RequestId name;
     private long lastRetried;
     private long weightAfter;
+    private SortedMap<RequestId, UpdateRecord> toArchive = new TreeMap<>();
 
     /// What remains to do after the removals; null if the update was applied before.
     private @Nullable List<Change> steps;
@@ -44,12 +48,26 @@ public final class CrdtWrite {
             RequestTag tag,
             Mutation write,
             @Nullable VersionedRow before) {
-        this.coordinator = coordinator;
+        this(coordinator, Archiving.OFF, tag, write, before);
+    }
+
+    public CrdtWrite(
+            Coordinator at,
+            Archiving archiving,
+            RequestTag tag,
+            Mutation write,
+            @Nullable VersionedRow before) {
+        this.archiving = archiving;
         this.tag = tag;
         key = write.key();
         name = tag.id();
         lastRetried = UpdateRetries.lastRetried(write);
         state = before == null ? new CrdtState() : CrdtState.of(before);
+        archiving.search().ifPresent(search -> search.applyTo(key, state, at.now.millis()));
+        coordinator =
+                isUnchecked()
+                        ? new Coordinator(at.table, at.now, Horizon.NONE, at.versionAgeMillis)
+                        : at;
         state.forget(coordinator.horizon);
         if (before != null)
             for (RowVersion each : before.versions())
@@ -73,6 +91,10 @@ public final class CrdtWrite {
                         "the request changes key "
                                 + write.key()
                                 + " twice; combine the changes in one update");
+            if (ArchiveRows.isKey(write.key()))
+                return refused(
+                        ErrorCode.MALFORMED,
+                        "the end of key " + write.key() + " is reserved; choose another key");
             if (write.expires())
                 return refused(
                         ErrorCode.MALFORMED,
@@ -186,6 +208,7 @@ public final class CrdtWrite {
 
     private Optional<Outcome.Refused> checkMemory(boolean mayBeFull) {
         if (!needsRecord()) return Optional.empty();
+        toArchive = archiving.takeChunk(state);
         if (state.updates.hasRoomFor(name, lastRetried, coordinator.horizon)
                 && !(mayBeFull
                         && CrdtStateCodec.encode(state).length() > CrdtLimits.MAX_WHOLE_BYTES))
@@ -197,7 +220,7 @@ public final class CrdtWrite {
                 "key "
                         + key
                         + " remembers "
-                        + state.updates.records.size()
+                        + (state.updates.records.size() + state.archive.records())
                         + " updates that may still be repeated, and has no room for more. It forgets them only while all replicas are in contact; retry later, or spread the updates over several keys");
     }
 
@@ -276,6 +299,19 @@ public final class CrdtWrite {
         return Optional.of(new Outcome.Refused(code, message));
     }
 
+    /// Whether the row needs a [DuplicateSearch] before it can be read.
+    public boolean isUnchecked() {
+        return state.archive.isUnchecked();
+    }
+
+    /// [#toRow], and the new chunk of its archive if there is one.
+    public List<VersionedRow> toRows(Dot dot, HybridTime coordinatorTime) {
+        if (toArchive.isEmpty()) return List.of(toRow(dot, coordinatorTime));
+        VersionedRow chunk =
+                archiving.rows().write(key, toArchive, state.archive, dot, coordinatorTime);
+        return List.of(toRow(dot, coordinatorTime), chunk);
+    }
+
     /// The row after the write, whose one version replaces all that the coordinator knew. A
     /// repeated update changes nothing, but writes the state again so that enough replicas hold it.
     public VersionedRow toRow(Dot dot, HybridTime coordinatorTime) {
@@ -288,7 +324,8 @@ public final class CrdtWrite {
                             new TreeSet<>(List.of(dot)),
                             change.apply(steps, name, startTime()),
                             tag.expiry().millis() + repeatMillis,
-                            lastRetried));
+                            lastRetried,
+                            archiving.isOn() ? coordinator.now.millis() : 0));
         }
         change.finish();
         Bytes encoded = CrdtStateCodec.encode(state);

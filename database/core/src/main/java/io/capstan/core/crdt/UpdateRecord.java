@@ -13,11 +13,13 @@ import java.util.TreeSet;
 /// @param increments what each copy added to counters
 /// @param keepUntilMillis no coordinator accepts it later, and no later event depends on the record
 /// @param lastRetried what its client has told with it ([UpdateRetries])
+/// @param appliedMillis when the first copy was applied; 0 if that is not known
 record UpdateRecord(
         SortedSet<Dot> copies,
         SortedMap<Place, Increment> increments,
         long keepUntilMillis,
-        long lastRetried) {
+        long lastRetried,
+        long appliedMillis) {
     /// @param corrections events that counted the amount so many more times (mostly -1), to make up
     ///   for copies
     record Increment(long amount, SortedMap<Dot, Long> corrections) {
@@ -39,7 +41,8 @@ record UpdateRecord(
                 allCopies,
                 allIncrements,
                 Math.max(keepUntilMillis, other.keepUntilMillis),
-                Math.max(lastRetried, other.lastRetried));
+                Math.max(lastRetried, other.lastRetried),
+                Math.min(appliedMillis, other.appliedMillis));
     }
 
     boolean isDuplicated() {
@@ -56,7 +59,8 @@ record UpdateRecord(
     }
 
     UpdateRecord keptUntil(long millis) {
-        return new UpdateRecord(copies, increments, Math.max(keepUntilMillis, millis), lastRetried);
+        return new UpdateRecord(
+                copies, increments, Math.max(keepUntilMillis, millis), lastRetried, appliedMillis);
     }
 
     UpdateRecord withCorrection(Place place, Dot dot, long times) {
@@ -64,6 +68,6 @@ record UpdateRecord(
         correction.put(dot, times);
         TreeMap<Place, Increment> corrected = new TreeMap<>(increments);
         corrected.merge(place, new Increment(0, correction), Increment::join);
-        return new UpdateRecord(copies, corrected, keepUntilMillis, lastRetried);
+        return new UpdateRecord(copies, corrected, keepUntilMillis, lastRetried, appliedMillis);
     }
 }

@@ -20,7 +20,8 @@ final class ConflictText {
         return switch (rule) {
             case LWW -> "; of two concurrent writes to one row one is LOST";
             case SIBLINGS -> "; concurrent writes to one row are both kept";
-            case CRDT -> "; concurrent updates of one row are merged, a register keeps the later";
+            case CRDT ->
+                    "; concurrent updates of one row are merged, a register keeps the later; while a replica is away, a key takes about 1,000,000 updates of new clients";
             case CELLS -> "; of two concurrent writes to one cell one is LOST";
         };
     }

@@ -10,6 +10,8 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.WriterIncarnation;
@@ -17,14 +19,18 @@ import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One replica's copy of one row.
 final class Replica {
     static final TableId TABLE = new TableId(7);
     static final Bytes KEY = Bytes.utf8("k");
+    private static final ArchiveRows ARCHIVE =
+            new ArchiveRows(Partitioning.HASH, new KeyRange(Bytes.utf8("a"), Bytes.utf8("q")));
     static final long DEADLINE_MILLIS = 10_000;
 
     private WriterIncarnation writer;
@@ -33,6 +39,9 @@ final class Replica {
     @Nullable VersionedRow row;
     long millis = 1_000;
     Horizon horizon = Horizon.NONE;
+    int chunkRecords;
+    final Map<Bytes, VersionedRow> chunks = new TreeMap<>();
+    private Optional<DuplicateSearch> search = Optional.empty();
 
     Replica(int number) {
         writer = new WriterIncarnation(new ReplicaId(number), 1);
@@ -49,11 +58,18 @@ final class Replica {
     Optional<ErrorCode> write(RequestTag tag, Mutation mutation) {
         var coordinator =
                 new CrdtWrite.Coordinator(TABLE, HybridTime.ofMillis(millis), horizon, 600_000);
-        CrdtWrite write = new CrdtWrite(coordinator, tag, mutation, row);
+        CrdtWrite write =
+                new CrdtWrite(
+                        coordinator,
+                        new Archiving(ARCHIVE, chunkRecords, millis, search),
+                        tag,
+                        mutation,
+                        row);
         Optional<Outcome.Refused> refusal =
                 CrdtWrite.refusal(List.of(mutation))
                         .or(() -> CrdtWrite.refusalOfAll(List.of(write)));
-        if (refusal.isEmpty()) merge(write.toRow(new Dot(writer, ++events), coordinator.now()));
+        if (refusal.isEmpty())
+            write.toRows(new Dot(writer, ++events), coordinator.now()).forEach(this::merge);
         return refusal.map(Outcome.Refused::code);
     }
 
@@ -72,12 +88,27 @@ final class Replica {
     }
 
     void merge(@Nullable VersionedRow other) {
-        if (other != null) row = row == null ? other : ConflictRule.CRDT.merge(row, other);
+        if (other != null && ArchiveRows.isKey(other.key())) chunks.put(other.key(), other);
+        else if (other != null) row = row == null ? other : ConflictRule.CRDT.merge(row, other);
     }
 
     void exchange(Replica other) {
         merge(other.row);
         other.merge(row);
+        chunks.putAll(other.chunks);
+        other.chunks.putAll(chunks);
+    }
+
+    /// Searches the archive if the row needs that, and returns whether it did.
+    boolean check() {
+        if (row == null || !ArchiveRows.isUnchecked(row)) return false;
+        var running = new DuplicateSearch(row, ARCHIVE);
+        for (var keys = running.nextKeys(); !keys.isEmpty(); keys = running.nextKeys())
+            running.found(
+                    keys.size(),
+                    keys.stream().map(key -> Objects.requireNonNull(chunks.get(key))).toList());
+        search = Optional.of(running);
+        return update(CrdtUpdate.delete().withContext(Bytes.EMPTY)).isEmpty();
     }
 
     /// Puts this state into its one version.

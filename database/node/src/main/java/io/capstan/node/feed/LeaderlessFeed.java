@@ -1,17 +1,28 @@
 package io.capstan.node.feed;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.actor.Timer;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.ReplicaSlot;
@@ -61,13 +72,17 @@ final class LeaderlessFeed {
             slot.actor.offer(new ActorInput.TimerFired<>(Timer.EXCHANGE));
         }
         try {
-            return new MergedChanges(
+            var changes =
+                    new MergedChanges(
                             slot.store,
                             poll,
                             spans,
-                            new MergedChanges.Knowledge(now, complete, keptSince(now, ageMillis)))
-                    .read(page ->
+                            new MergedChanges.Knowledge(now, complete, keptSince(now, ageMillis)));
+            Outcome outcome =
+                    changes.read(page ->
                             new Outcome.Done(page, slot.shard(), NO_POSITION, HybridTime.ZERO));
+            changes.uncheckedKey().ifPresent(key -> readForNobody(key, now.plusMillis(ageMillis)));
+            return outcome;
         } catch (MalformedDataException e) {
             return new Outcome.Refused(
                     ErrorCode.MALFORMED,
@@ -84,5 +99,21 @@ final class LeaderlessFeed {
                 catalog.policyChange(slot.store.descriptor().table())
                         .map(PolicyChange::historySince)
                         .orElse(HybridTime.ZERO));
+    }
+
+    private void readForNobody(Bytes key, HybridTime expiry) {
+        slot.actor.offer(
+                new ActorInput.RequestReceived<>(
+                        new Request(
+                                new RequestTag(new RequestId(new ClientId(0), 0), 0, expiry),
+                                NodeId.NONE,
+                                slot.store.descriptor().table(),
+                                slot.shard(),
+                                0,
+                                Consistency.EVENTUAL,
+                                ReplicaCount.ONE,
+                                SessionToken.NONE,
+                                TraceContext.NONE,
+                                new Query.Get(List.of(key)))));
     }
 }

@@ -1,8 +1,10 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.crdt.Archiving;
 import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.crdt.Horizon;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -28,6 +30,13 @@ final class CrdtWrites {
     /// three, and a restart may set that back.
     private static final int CLOCK_MARGIN = 6;
 
+    /// A chunk has one record for so many entries that a log retains, and at most the second
+    /// number. So simulations with short logs archive early.
+    private static final int ENTRIES_PER_CHUNK_RECORD = 64;
+
+    private static final int MAX_CHUNK_RECORDS = 256;
+
+    final ArchiveCheck check;
     private final ReplicaState<?> state;
     private final ReplicaProgress progress;
     private HybridTime settledUntil = HybridTime.ZERO;
@@ -40,9 +49,11 @@ final class CrdtWrites {
     /// Since when every member holds them; null while one may not.
     private @Nullable HybridTime stableSince = HybridTime.ZERO;
 
-    CrdtWrites(ReplicaState<?> state, ReplicaProgress progress) {
+    CrdtWrites(ReplicaState<?> state, LocalLog log, ReplicaProgress progress) {
         this.state = state;
         this.progress = progress;
+        check = new ArchiveCheck(state, log, progress, this::horizon);
+        state.onUnchecked = check::request;
     }
 
     /// For rows that are read from now on.
@@ -82,16 +93,44 @@ final class CrdtWrites {
                         horizon,
                         state.versionAgeMillis);
         List<CrdtWrite> writes = new ArrayList<>();
-        for (Mutation each : operation.mutations())
-            writes.add(new CrdtWrite(coordinator, operation.tag(), each, rowOf.apply(each.key())));
+        for (Mutation each : operation.mutations()) {
+            writes.add(
+                    new CrdtWrite(
+                            coordinator,
+                            archiving(),
+                            operation.tag(),
+                            each,
+                            rowOf.apply(each.key())));
+            if (writes.getLast().isUnchecked()) check.request(each.key());
+        }
         Outcome.Refused refused = CrdtWrite.refusalOfAll(writes).orElse(null);
         if (refused == null)
             return Optional.of(name ->
                     writes.stream()
-                            .map(write -> write.toRow(name.dot(), name.coordinatorTime()))
+                            .flatMap(write ->
+                                    write.toRows(name.dot(), name.coordinatorTime()).stream())
                             .toList());
         if (refused.code() == ErrorCode.OVERLOADED) progress.askMembers();
         state.out.reply(request.id(), refused);
         return Optional.empty();
+    }
+
+    /// Replicas wait for different numbers of records, or all would archive the same ones at once.
+    private Archiving archiving() {
+        int least =
+                Math.clamp(
+                        state.options.retainedEntries() / ENTRIES_PER_CHUNK_RECORD,
+                        1,
+                        MAX_CHUNK_RECORDS);
+        int earlier =
+                (int)
+                        state.otherMembers.stream()
+                                .filter(other -> other.replica().compareTo(state.self) < 0)
+                                .count();
+        return new Archiving(
+                check.rows(),
+                state.version.allows(Feature.UPDATE_ARCHIVES) ? least + earlier * least / 4 : 0,
+                state.now.hybrid().millis() - CLOCK_MARGIN * state.options.maxClockErrorMillis(),
+                check.result());
     }
 }

@@ -9,7 +9,9 @@ import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.cell.CellRows;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.crdt.CrdtRows;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// The state that all parts of a leaderless replica share: identity, policy, the other members and
 /// their liveness, and the `now` and `out` of the current step.
@@ -54,6 +57,10 @@ public abstract class ReplicaState<M extends Message> {
     public final ReplicationOptions options;
     public final Randomness random;
     public final QuorumPolicy policy;
+    public final ClusterVersion version;
+
+    /// Starts the [ArchiveCheck] of a key.
+    Consumer<Bytes> onUnchecked = _ -> {};
 
     /// How old a write may be. After `version_age` was raised, it grows with the kept deletions.
     public long versionAgeMillis;
@@ -82,6 +89,7 @@ public abstract class ReplicaState<M extends Message> {
         node = context.node();
         options = context.options();
         random = context.random();
+        version = context.version();
         policy = context.policy().quorum().orElseThrow();
         maxVersionAgeMillis = context.policy().versionAge().toMillis();
         versionAgeMillis = maxVersionAgeMillis;
@@ -233,6 +241,18 @@ public abstract class ReplicaState<M extends Message> {
     }
 
     // ---- rows -------------------------------------------------------------------------------
+
+    /// Refuses the read if one of its rows may count an update twice. Returns whether it did.
+    public boolean refuseIfUnchecked(RequestId id, List<VersionedRow> rows) {
+        if (policy.conflict() != ConflictRule.CRDT) return false;
+        for (VersionedRow row : rows) {
+            if (!ArchiveRows.isUnchecked(row)) continue;
+            onUnchecked.accept(row.key());
+            out.reply(id, ArchiveRows.refusal(row.key()));
+            return true;
+        }
+        return false;
+    }
 
     /// The values of a row that a client gets. If the table keeps concurrent values, each comes
     /// with the context of all of them.

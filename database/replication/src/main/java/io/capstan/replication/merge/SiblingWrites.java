@@ -93,7 +93,7 @@ public final class SiblingWrites {
     private final Map<Bytes, UnappliedRow> unappliedRows = new TreeMap<>();
 
     public SiblingWrites(ReplicaState<?> state, LocalLog log, ReplicaProgress progress) {
-        crdts = new CrdtWrites(state, progress);
+        crdts = new CrdtWrites(state, log, progress);
         cells = new CellDecisions(state, log);
         this.state = state;
         this.log = log;
@@ -123,7 +123,7 @@ public final class SiblingWrites {
     /// Whether the ticket was ours; `ready` continues the write.
     public boolean fetched(long ticket, FetchResult answer, PreparedWriteHandler ready) {
         RowLookup each = lookups.remove(ticket);
-        if (each == null) return false;
+        if (each == null) return crdts.check.fetched(ticket, answer, this::readRows);
         if (!(answer instanceof FetchResult.Rows found)) return true;
         found.rows().forEach(each::found);
         List<Bytes> keys = List.copyOf(each.changes.keySet());

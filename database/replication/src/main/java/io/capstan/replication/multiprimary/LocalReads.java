@@ -203,6 +203,7 @@ final class LocalReads {
 
     private void answer(
             PendingRead read, List<VersionedRow> rows, Bytes continuation, SeenRows skipped) {
+        if (state.refuseIfUnchecked(read.request.id(), rows)) return;
         List<Row> shown = new ArrayList<>();
         HybridTime newest = skipped.newest();
         for (VersionedRow row : rows) {

@@ -118,7 +118,8 @@ record MultiPrimaryRules() implements ProtocolRules {
             case LWW, CELLS -> "of two concurrent writes to one row one is LOST";
             case SIBLINGS ->
                     "concurrent writes to one row are both kept until a client merges them";
-            case CRDT -> "concurrent updates of one row are merged, a register keeps the later";
+            case CRDT ->
+                    "concurrent updates of one row are merged, a register keeps the later; while a replica is away, a key takes about 1,000,000 updates of new clients";
         };
     }
 

@@ -2,6 +2,7 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.CellRows;
+import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.crdt.CrdtRows;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
@@ -59,6 +60,7 @@ public final class MergedChanges {
     private final List<FeedChange> changes = new ArrayList<>();
     private long bytes;
     private int visited;
+    private Optional<Bytes> unchecked = Optional.empty();
 
     /// `spans`: those of the poll, as far as the shard reaches.
     public MergedChanges(ShardStore store, FeedPoll poll, List<FeedSpan> spans, Knowledge replica) {
@@ -86,6 +88,7 @@ public final class MergedChanges {
         MergedPosition.Pass pass = from.pass().orElseGet(() -> nextPass(from));
         if (mayMissDeletions(from, pass)) return tooFarBehind();
         Optional<Bytes> reached = visit(from, pass);
+        if (unchecked.isPresent()) return ArchiveRows.refusal(unchecked.get());
         if (reached.isPresent())
             return done.apply(
                     page(
@@ -102,6 +105,11 @@ public final class MergedChanges {
                         HybridTime.max(span.time(), pass.time()),
                         false,
                         hasMore && replica.completeUntil.isPresent()));
+    }
+
+    /// The CRDT because of which [#read] has refused. A read of it has it checked.
+    public Optional<Bytes> uncheckedKey() {
+        return unchecked;
     }
 
     /// A feed from now on is owed no earlier write, and one from a given time none before that.
@@ -204,7 +212,10 @@ public final class MergedChanges {
 
     private void offer(VersionedRow row, MergedPosition from) {
         if (!poll.keys().contains(row.key())
+                || rows.isArchive(row)
                 || row.versions().stream().noneMatch(version -> isNew(version, from))) return;
+        if (rows.conflictRule() == ConflictRule.CRDT && ArchiveRows.isUnchecked(row))
+            unchecked = Optional.of(row.key());
         List<RowVersion> values = row.storedValues();
         Optional<Row> shown =
                 rows.conflictRule() == ConflictRule.CELLS

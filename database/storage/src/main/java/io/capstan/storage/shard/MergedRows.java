@@ -2,6 +2,7 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.CellRows;
+import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
@@ -335,6 +336,15 @@ final class MergedRows {
         Optional<Bytes> found =
                 stored != null ? Optional.of(stored) : store.latest().get(mutationKey(dot));
         return found.map(MergedRows::decodedKeys);
+    }
+
+    boolean isArchive(VersionedRow row) {
+        return conflictRule == ConflictRule.CRDT && ArchiveRows.isKey(row.key());
+    }
+
+    /// Whether the CRDT of this key needs its archive for a search.
+    boolean isUnchecked(Bytes key) {
+        return row(partitioning.routingKey(key)).filter(ArchiveRows::isUnchecked).isPresent();
     }
 
     /// Whether the row has changed since the last batch.

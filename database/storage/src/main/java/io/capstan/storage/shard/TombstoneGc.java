@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
@@ -10,6 +11,8 @@ import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Removes deleted and expired rows of leaderless tables. A row may go only once every replica
 /// holds its deletion and no older write can arrive any more; otherwise it could reappear.
@@ -31,6 +34,7 @@ final class TombstoneGc implements ShardGc {
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
     private Bytes from;
+    private final Map<Bytes, Boolean> uncheckedInStep = new TreeMap<>();
 
     /// `everywhere`: the mutations that every replica has held for at least `version_age`.
     TombstoneGc(KvStore store, MergedRows rows, Bytes section, VectorClock everywhere) {
@@ -63,6 +67,7 @@ final class TombstoneGc implements ShardGc {
 
     @Override
     public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
+        uncheckedInStep.clear();
         try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
             for (int looked = 0; looked < limit; looked++) {
                 if (!cursor.next()) {
@@ -100,7 +105,8 @@ final class TombstoneGc implements ShardGc {
     private boolean isRemovable(VersionedRow row, HybridTime horizon) {
         for (RowVersion version : row.versions())
             if (!isRemovable(version, horizon, heldByAll)) return false;
-        return true;
+        return !rows.isArchive(row)
+                || !uncheckedInStep.computeIfAbsent(ArchiveRows.ownerOf(row), rows::isUnchecked);
     }
 
     /// The stamp of a register is that of the last request that it answered. A duplicate of that

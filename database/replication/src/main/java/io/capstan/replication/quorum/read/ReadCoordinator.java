@@ -403,6 +403,7 @@ public final class ReadCoordinator {
             readRegisters(reading, page);
             return;
         }
+        if (state.refuseIfUnchecked(reading.request.id(), page.rows())) return;
         ReplicaEvidence evidence =
                 state.evidence(
                         reading.answers.keySet(), reading.asked, levelVerifier.staleness(reading));

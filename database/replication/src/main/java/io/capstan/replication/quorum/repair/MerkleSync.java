@@ -3,6 +3,7 @@ package io.capstan.replication.quorum.repair;
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.cell.CellRows;
+import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
@@ -262,7 +263,10 @@ public final class MerkleSync {
             VersionedRow here = ours.get(row.key());
             VersionedRow merged =
                     here == null ? row : CellRows.merge(state.policy.conflict(), here, row);
-            if (merged.equals(here) || stabilityTracker.isStableDeletion(row)) continue;
+            // A CRDT may still need a chunk of its archive, although that looks like a deletion.
+            if (merged.equals(here)
+                    || (stabilityTracker.isStableDeletion(row) && !ArchiveRows.isKey(row.key())))
+                continue;
             news.add(row);
             if (isLostValue(of, here, merged, row)) lacked++;
         }

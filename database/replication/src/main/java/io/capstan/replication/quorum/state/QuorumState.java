@@ -4,7 +4,6 @@ import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.PolicyChange;
@@ -31,7 +30,6 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
     public static final Timer SUMMARY = new Timer("summary");
     public static final Timer COMPARE = new Timer("compare");
 
-    final ClusterVersion version;
     public final QuorumSizes sizes;
     public final LocalQuorums localQuorums;
 
@@ -45,7 +43,7 @@ public final class QuorumState extends ReplicaState<QuorumMessage> {
 
     public QuorumState(ReplicaContext replicaContext, RecoveredState recovered) {
         super(replicaContext, recovered);
-        version = replicaContext.version();
+
         sizes = new QuorumSizes(replicaContext.policy());
         localQuorums = new LocalQuorums(this, replicaContext.localities());
         quorums = new Quorums(descriptor.configuration());
