@@ -2,6 +2,8 @@
 # A list of cases and a seeded stream of 20,000 statements get the same answers from Capstan as from Cassandra 5, except
 # for the differences in cql/differences.py. Cassandra runs only if its answers are not in ~/.cache/capstan/cql yet.
 #   scripts/live/cql-compared.sh [SEED [STATEMENTS]]
+# This records the transcripts of CassandraTranscriptTest anew:
+#   TRANSCRIPTS=$PWD/frontends/cql/src/test/resources/io/capstan/cql/session scripts/live/cql-compared.sh 1 2000
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/cql/nodes.sh"
 . "$sources/cassandra.sh"

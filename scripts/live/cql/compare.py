@@ -3,7 +3,7 @@
 compare.py record|compare ADDRESS ANSWERS SEED|FILE [COUNT]
 
 A file has one statement on a line. Columns, types, rows, bind markers, error codes and messages must be equal, except as
-differences.py lists.
+differences.py lists. If TRANSCRIPTS names a folder, a comparison also writes there what CassandraTranscriptTest replays.
 """
 import collections
 import gzip
@@ -13,7 +13,7 @@ import sys
 import time
 
 import differences
-from native import Connection
+from native import UNSET, Connection
 from statements import Statement, generate
 
 SHOWN = int(os.environ.get("SHOWN", 40))
@@ -62,6 +62,24 @@ def compare(stream, expected, actual, is_generated):
     return tally["UNEXPLAINED"] == 0
 
 
+def transcript_line(statement, theirs, ours):
+    """A value is a string of bytes, null, or false if it is unset. Of an intended difference, only Capstan's code counts."""
+    line = {"cql": statement.text, "answer": theirs}
+    if statement.values is not None:
+        line["values"] = [False if data is UNSET else None if data is None else data.decode("latin-1") for data in statement.values]
+    if statement.page_size:
+        line["page"] = statement.page_size
+    if theirs != ours:
+        line["instead"] = {key: ours[key] for key in ("error", "kind") if key in ours}
+    return json.dumps(line, separators=(",", ":")) + "\n"
+
+
+def write_transcript(folder, lines, is_generated):
+    text = "".join(lines).encode()
+    with open(os.path.join(folder, "generated.jsonl.gz" if is_generated else "cases.jsonl"), "wb") as file:
+        file.write(gzip.compress(text, mtime=0) if is_generated else text)
+
+
 def main(mode, address, path, source, count="20000"):
     stream = read(source, int(count))
     if mode == "record":
@@ -70,7 +88,11 @@ def main(mode, address, path, source, count="20000"):
             json.dump(recorded, file)
         return
     with gzip.open(path, "rt") as file:
-        sys.exit(0 if compare(stream, json.load(file), answers(address, stream, False), source.isdigit()) else 1)
+        expected, actual = json.load(file), list(answers(address, stream, False))
+    if not compare(stream, expected, actual, source.isdigit()):
+        sys.exit(1)
+    if "TRANSCRIPTS" in os.environ:
+        write_transcript(os.environ["TRANSCRIPTS"], map(transcript_line, stream, expected, actual), source.isdigit())
 
 
 if __name__ == "__main__":

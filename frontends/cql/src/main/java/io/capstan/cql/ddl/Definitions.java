@@ -240,9 +240,12 @@ public final class Definitions {
             SortedMap<String, String> options, SortedMap<String, String> previous) {
         String everywhere =
                 options.isEmpty() ? previous.getOrDefault(FACTOR, "1") : options.remove(FACTOR);
-        if (everywhere == null) return;
-        for (String dataCenter : dataCenters)
-            options.putIfAbsent(dataCenter, previous.getOrDefault(dataCenter, everywhere));
-        options.values().removeIf("0"::equals);
+        if (everywhere != null) {
+previous.forEach(options::putIfAbsent);
+options.keySet().removeAll(List.of("class", FACTOR));
+for (String dataCenter : dataCenters) options.putIfAbsent(dataCenter, everywhere);
+}
+options.values().removeIf("0"::equals);
+if (options.isEmpty()) throw CqlException.configuration("Configuration for at least one datacenter must be present");
     }
 }
