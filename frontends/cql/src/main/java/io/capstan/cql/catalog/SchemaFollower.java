@@ -4,8 +4,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -146,7 +148,21 @@ public final class SchemaFollower {
         read(0, done, failed);
     }
 
+    /// A full disk takes it, as a step of dropping something or as a small note.
     void write(List<Condition> conditions, List<Mutation> mutations, Consumer<Outcome> then) {
+        boolean declares = node.view().allows(Feature.FREEING_PUTS);
+        writeIfRoom(
+                conditions,
+                mutations.stream()
+                        .map(each ->
+                                declares && each instanceof Mutation.Put put
+                                        ? FreeingPuts.declare(put)
+                                        : each)
+                        .toList(),
+                then);
+    }
+
+    void writeIfRoom(List<Condition> conditions, List<Mutation> mutations, Consumer<Outcome> then) {
         withTable(table -> node.cluster().write(table.id(), conditions, mutations, then), then);
     }
 

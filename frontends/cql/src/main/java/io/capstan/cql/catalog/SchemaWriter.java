@@ -160,18 +160,14 @@ public final class SchemaWriter {
             conditions.add(new Condition.Exists(SchemaRows.unclaimed(table)));
             mutations.add(new Mutation.Delete(SchemaRows.unclaimed(table)));
         }
+        Consumer<Outcome> then =
+                outcome -> written(outcome, change, schema.version() + 1, created, number);
+        boolean frees =
+                change.verb() == SchemaChange.Verb.DROPPED || !missingIn(after, before).isEmpty();
         Runnable write =
-                () ->
-                        follower.write(
-                                conditions,
-                                mutations,
-                                outcome ->
-                                        written(
-                                                outcome,
-                                                change,
-                                                schema.version() + 1,
-                                                created,
-                                                number));
+                frees
+                        ? () -> follower.write(conditions, mutations, then)
+                        : () -> follower.writeIfRoom(conditions, mutations, then);
         if (after == null || created.isEmpty()) write.run();
         else create(created, Storage.replication(after), write);
     }

@@ -241,11 +241,13 @@ public final class Definitions {
         String everywhere =
                 options.isEmpty() ? previous.getOrDefault(FACTOR, "1") : options.remove(FACTOR);
         if (everywhere != null) {
-previous.forEach(options::putIfAbsent);
-options.keySet().removeAll(List.of("class", FACTOR));
-for (String dataCenter : dataCenters) options.putIfAbsent(dataCenter, everywhere);
-}
-options.values().removeIf("0"::equals);
-if (options.isEmpty()) throw CqlException.configuration("Configuration for at least one datacenter must be present");
+            previous.forEach(options::putIfAbsent);
+            options.keySet().removeAll(List.of("class", FACTOR));
+            for (String dataCenter : dataCenters) options.putIfAbsent(dataCenter, everywhere);
+        }
+        options.values().removeIf("0"::equals);
+        if (options.isEmpty())
+            throw CqlException.configuration(
+                    "Configuration for at least one datacenter must be present");
     }
 }

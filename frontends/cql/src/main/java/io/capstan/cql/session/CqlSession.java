@@ -72,6 +72,7 @@ final class CqlSession implements GatewaySession {
     private int window = FIRST_WINDOW;
     private int unsentEvents;
     private boolean hasDeadline;
+    private boolean isPaused;
     private final Set<String> warnedKeyspaces = new TreeSet<>();
     private long warnedSinceNanos;
 
@@ -132,7 +133,12 @@ final class CqlSession implements GatewaySession {
                 && connection.isWritable()
                 && connection.endReason() == null
                 && shared.follower.isLoaded()
-                && !shared.node.backpressure().pauses(connection, inFlight);
+                && !pauses();
+    }
+
+    private boolean pauses() {
+        isPaused = shared.node.backpressure().pauses(connection, inFlight);
+        return isPaused;
     }
 
     private void begin(FrameReader.Next next) {
@@ -259,7 +265,7 @@ final class CqlSession implements GatewaySession {
     }
 
     void finish(Bytes answer, int credit) {
-        boolean waits = inFlight >= window || phase == Phase.ENDING;
+        boolean waits = inFlight >= window || isPaused || phase == Phase.ENDING;
         inFlight--;
         window =
                 Math.clamp(

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.memory.NodeMemory;
+import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
+import io.capstan.cql.protocol.Frame;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -83,5 +85,24 @@ class RequestBoundsTest {
                 ErrorKind.OVERLOADED,
                 "memory");
         assertThat(client.select("c FROM k.t WHERE p = 1")).isEmpty();
+    }
+
+    @Test
+    void aBusyNodeAnswersAFloodMoreSlowlyButCompletely() {
+        long idle = nanosOfFlood();
+        cluster.gateways().node(1).backpressure().requestWasShed();
+        assertThat(nanosOfFlood()).isGreaterThan(2 * idle);
+    }
+
+    private long nanosOfFlood() {
+        long start = cluster.world().now();
+        var frames = new BodyWriter();
+        for (int i = 0; i < 200; i++)
+            frames.raw(
+                    TestClient.frame(
+                            i, Frame.QUERY, TestClient.query("DELETE FROM k.t WHERE p = " + i)));
+        client.socket.send(frames.toBytes());
+        for (int i = 0; i < 200; i++) assertThat(client.receive().opcode()).isEqualTo(Frame.RESULT);
+        return cluster.world().now() - start;
     }
 }

@@ -4,8 +4,12 @@ import static io.capstan.cql.store.Stores.partition;
 import static io.capstan.cql.store.Stores.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.cell.Cell;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Locality;
+import io.capstan.core.request.Command;
+import io.capstan.sim.fault.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -56,5 +60,20 @@ class LevelsTest {
                 stores.await(done -> stores.at(1).alter("cql.k.t", DeclaredReplicas.of(3), done)));
         stores.cluster.runFor(Duration.ofSeconds(40));
         assertEquals(9, stores.read(2, Level.THREE, Stores.all(table)).size());
+    }
+
+    @Test
+    void aTimeoutOfTheBatchLogInvitesNoRetryOfAnUnloggedWrite() {
+        Stores stores = new Stores(3);
+        var update = new PartitionUpdate(stores.create("cql.k.t", true), Bytes.utf8("p"));
+        for (int row = 0; row <= Command.MAX_PARTS; row++)
+            update.add(Bytes.ofLong(row), Cell.marker(1));
+        stores.cluster.runFor(Duration.ofSeconds(2));
+        for (int place : List.of(2, 3))
+            stores.cluster.world().network().cut(1, place, FaultKind.PARTITION);
+        StoreOutcome outcome =
+                stores.await(
+                        done -> stores.at(1).write(List.of(update), false, Level.QUORUM, done));
+        assertEquals(StoreOutcome.Step.SIMPLE, ((StoreOutcome.Timeout) outcome).step());
     }
 }

@@ -36,7 +36,8 @@ public final class GatewayCluster {
             GatewayKind kind,
             Function<GatewayNode, Gateway> factory,
             Consumer<World> prepare) {
-        LogOptions log = new LogOptions(16 << 20, 16, 16_384, 16 << 20, 1 << 20, 16L << 20);
+        LogOptions log =
+                new LogOptions(16 << 20, 16, 16_384, 16 << 20, 1 << 20, 16L << 20, 1L << 20);
         world =
                 new World(
                         new WorldOptions(

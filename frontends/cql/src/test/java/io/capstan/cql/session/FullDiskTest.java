@@ -1,0 +1,42 @@
+package io.capstan.cql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.sim.gateway.GatewayCluster;
+import io.capstan.sim.world.SimNode;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FullDiskTest {
+    private final GatewayCluster cluster = TestClient.cluster("", "", "");
+    private final TestClient client = new TestClient(cluster, 1);
+
+    private void fillDisks() {
+        for (SimNode node : cluster.world().nodes()) node.devices().disk().reportFree(1 << 19);
+        cluster.runFor(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aFullDiskTakesDeletionsTruncationsAndDrops() {
+        client.run(
+                "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
+                "CREATE TABLE k.t (p int, c int, v int, PRIMARY KEY (p, c))",
+                "CREATE INDEX i ON k.t (v)",
+                "UPDATE k.t SET v = 7 WHERE p IN (1, 2, 3) AND c IN (1, 2)");
+        fillDisks();
+        for (String write :
+                List.of(
+                        "INSERT INTO k.t (p, c) VALUES (4, 1)",
+                        "CREATE TABLE k.u (p int PRIMARY KEY)"))
+            assertThatThrownBy(() -> client.run(write)).hasMessageContaining("full");
+
+        client.run("DELETE FROM k.t WHERE p IN (1, 2)", "DELETE FROM k.t WHERE p = 3 AND c > 1");
+        assertThat(client.select("p, c FROM k.t")).containsExactly("{p: 3, c: 1}");
+        client.run("TRUNCATE k.t");
+        assertThat(client.select("p FROM k.t")).isEmpty();
+        client.run("DROP INDEX k.i", "DROP TABLE k.t", "DROP KEYSPACE k");
+        cluster.runUntil(() -> cluster.gateways().node(1).view().tables("cql.").isEmpty());
+    }
+}
