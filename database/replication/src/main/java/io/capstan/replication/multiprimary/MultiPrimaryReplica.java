@@ -186,7 +186,7 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
     private void progressed() {
         reads.advance();
         answers.advance();
-        dependencies.stable(members.stable());
+
         retention.compact(members.stable());
         tombstones.advance();
         if (log.appended().hasRowsAhead() && reports.refusalToServe().isEmpty())

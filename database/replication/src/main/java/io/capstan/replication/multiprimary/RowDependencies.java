@@ -16,8 +16,8 @@ import java.util.function.Function;
 /// reads `y` gets `x` into their token, so a replica of shard 1 that lacks `x` does not answer
 /// them.
 ///
-/// Only rows with writes that some member lacks are known one by one; all others share one past. So
-/// a dependency that a partition has cut off reaches only the readers of its rows.
+/// The latest rows are known one by one; all others share one past. So a dependency that a
+/// partition has cut off reaches only the readers of its rows.
 ///
 /// Lloyd et al., "Don't Settle for Eventual" (2011), section 4; Terry et al. (1994), section 4.
 final class RowDependencies {
@@ -28,9 +28,8 @@ final class RowDependencies {
     private static final int ROW_WEIGHT = 8;
 
     /// `unmet`: the part of `past` that was missing in this shard when the row was written, because
-    /// the writer had come from another replica. `held`: the writes here after the last write to
-    /// it.
-    private record RecentRow(LatestWrites past, LatestWrites unmet, VersionVector held) {}
+    /// the writer had come from another replica.
+    private record RecentRow(LatestWrites past, LatestWrites unmet) {}
 
     private final PrimaryState state;
     private final DeliveryLog log;
@@ -57,7 +56,7 @@ final class RowDependencies {
         LatestWrites unmet = held.missingOf(delivery.past(), state.shard(), completeUntil);
         allUnmet = allUnmet.merge(unmet);
         for (VersionedRow row : delivery.merge().rows())
-            add(row.key().compact(), new RecentRow(delivery.past(), unmet, held));
+            add(row.key().compact(), new RecentRow(delivery.past(), unmet));
         while (weight > MAX_WEIGHT) shareOldest();
     }
 
@@ -66,9 +65,7 @@ final class RowDependencies {
         RecentRow row = written;
         if (before != null) {
             weight -= weightOf(key, before);
-            row =
-                    new RecentRow(
-                            before.past.merge(row.past), before.unmet.merge(row.unmet), row.held);
+            row = new RecentRow(before.past.merge(row.past), before.unmet.merge(row.unmet));
         }
         recent.put(key, row);
         weight += weightOf(key, row);
@@ -76,12 +73,6 @@ final class RowDependencies {
 
     private static int weightOf(Bytes key, RecentRow row) {
         return ROW_WEIGHT + key.length() / Long.BYTES + row.past.size();
-    }
-
-    /// Every member holds these writes.
-    void stable(VersionVector everywhere) {
-        while (!recent.isEmpty() && everywhere.covers(recent.firstEntry().getValue().held))
-            shareOldest();
     }
 
     private void shareOldest() {

@@ -46,12 +46,19 @@ final class TombstoneRelease {
                 state.versionAgeMillis + CLOCK_MARGIN * state.options.maxClockErrorMillis());
     }
 
+    /// A member that has joined since may still be copying the rows. Without the deletion, the put
+    /// of the example would win there.
+    private boolean allHold(VersionVector writes) {
+        return state.otherMembers.stream()
+                .allMatch(member -> members.heldBy(member).covers(writes));
+    }
+
     void timerFired() {
         isTimerSet = false;
     }
 
     void advance() {
-        if (next != null && members.completeUntil().isAfter(releaseTime())) {
+        if (next != null && members.completeUntil().isAfter(releaseTime()) && allHold(next)) {
             released = next;
             next = null;
             state.mark(MultiPrimaryMark.DELETIONS_RELEASED);

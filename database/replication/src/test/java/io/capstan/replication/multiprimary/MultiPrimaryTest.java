@@ -95,9 +95,9 @@ class MultiPrimaryTest {
         LatestWrites cause = LatestWrites.of(new ShardId(5), new ReplicaId(1), group.tick());
         ReadPosition elsewhere =
                 new ReadPosition(new Position.CausalPast(cause, LatestWrites.NONE), cause.newest());
-        group.isolate(3);
         group.put(
                 1, "effect", SessionToken.NONE.advance(new ShardId(5), elsewhere, cause.newest()));
+        group.pass(1_000);
 
         group.get(2, "effect", SessionToken.NONE);
         assertThat(cause.minus(SessionPast.of(group.token(2)).causal()))
@@ -179,6 +179,20 @@ class MultiPrimaryTest {
         group.pass(1_000);
         assertThat(group.at(1).released.count(VersionVector.writerOf(new ReplicaId(1))))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aDeletionStaysWhileANewMemberLacksIt() {
+        group.put(1, "a");
+        group.pass(1_000);
+        group.losesComparisons = true;
+        group.replace(new MemberChange.Remove(new ReplicaId(3)));
+        group.pass(10_000);
+        assertThat(group.at(1).released).isEqualTo(VectorClock.EMPTY);
+
+        group.losesComparisons = false;
+        group.pass(3_000);
+        assertThat(group.at(1).released).isNotEqualTo(VectorClock.EMPTY);
     }
 
     @Test

@@ -57,6 +57,7 @@ final class TestPrimaries {
     final MultiPrimaryGroupInvariants invariants = new MultiPrimaryGroupInvariants();
     long millis = 1_000_000;
     long messages;
+    boolean losesComparisons;
 
     /// The links that lose all messages: 13 is the one from replica 1 to replica 3.
     final Set<Long> cut = new TreeSet<>();
@@ -101,6 +102,7 @@ final class TestPrimaries {
     void send(long from, long to, MultiPrimaryMessage message) {
         messages++;
         if (cut.contains(10 * from + to)) return;
+        if (losesComparisons && message instanceof MultiPrimaryMessage.Compare) return;
         MultiPrimaryMessage received =
                 MultiPrimaryCodec.INSTANCE.decode(MultiPrimaryCodec.INSTANCE.encode(message));
         at(to).offer(
