@@ -1,9 +1,5 @@
 package io.capstan.node.catalog;
 
-import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.catalog.NodeEntry;
-import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Disk;
 import io.capstan.core.request.ErrorCode;
@@ -27,14 +23,6 @@ public final class RemovedNodeNotice {
         return new Outcome.Refused(
                 ErrorCode.NODE_REMOVED,
                 "node " + name + " was removed from the cluster; connect to another node");
-    }
-
-    /// A peer reports the removal of this node, as recorded in the system table; the catalog keeps
-    /// it.
-    public static void record(NodeEntry reported, NodeId self, Catalog catalog) {
-        if (!reported.id().equals(self)) return;
-        Bytes row = NodeEntryCodec.INSTANCE.encode(reported);
-        catalog.update(CatalogKeys.removedNode(self), Optional.of(row), catalog.version());
     }
 
     /// The reason not to start the node of this folder, if the folder says that it was removed.

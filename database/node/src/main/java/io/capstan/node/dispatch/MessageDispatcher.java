@@ -19,7 +19,7 @@ import io.capstan.core.wire.RequestIdCodec;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
-import io.capstan.node.catalog.RemovedNodeNotice;
+import io.capstan.node.catalog.RemovalReports;
 import io.capstan.node.catalog.SystemGroupLookup;
 import io.capstan.node.identity.BootstrapCodec;
 import io.capstan.node.identity.BootstrapMessage;
@@ -44,7 +44,7 @@ import java.util.TreeMap;
 public final class MessageDispatcher implements IncomingFrames.Receiver {
     private record ReceivedMessage(Frame.Header header, Envelope envelope, boolean repeated) {}
 
-    private final NodeId self;
+    
     private final Replicas replicas;
     private final NodeActors actors;
     private final RequestDispatcher requests;
@@ -53,6 +53,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
     private final RequestTracer tracer;
     private final InitialCluster initialCluster;
     private final Catalog catalog;
+    private final RemovalReports removals;
     private final ClusterVersionTracker versions;
     private final SystemGroupLookup lookup;
     private final List<ReceivedMessage> received = new ArrayList<>();
@@ -71,7 +72,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             ClusterVersionTracker versions,
             SystemGroupLookup lookup) {
         this.lookup = lookup;
-        this.self = self;
+        
         this.replicas = replicas;
         this.actors = actors;
         this.requests = requests;
@@ -80,6 +81,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         this.tracer = tracer;
         this.initialCluster = initialCluster;
         this.catalog = catalog;
+        removals = new RemovalReports(self, catalog);
         this.versions = versions;
     }
 
@@ -192,8 +194,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             }
             case Envelope.REMOVED -> {
                 if (ofNode)
-                    RemovedNodeNotice.record(
-                            NodeEntryCodec.INSTANCE.decode(envelope.body()), self, catalog);
+                    removals.received(from, NodeEntryCodec.INSTANCE.decode(envelope.body()));
             }
             case Envelope.STATISTICS -> {
                 if (ofNode) requests.ofNode().statisticsReceived(from, envelope);

@@ -8,7 +8,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network;
 import io.capstan.core.wire.Frame;
 import io.capstan.node.catalog.Catalog;
-import io.capstan.node.catalog.RemovedNodeNotice;
+import io.capstan.node.catalog.RemovalReports;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.message.FrameOrigin;
 import io.capstan.node.message.IncomingFrames;
@@ -48,6 +48,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
     private final StartHistory.Start start;
     private final StartOptions options;
     private final Catalog catalog;
+    private final RemovalReports removals;
     private final ClusterVersion version;
     private final FolderHistory folder;
     private final PeerProcesses peers;
@@ -76,6 +77,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         this.self = self;
         this.options = options;
         this.catalog = catalog;
+        removals = new RemovalReports(self.id(), catalog);
         this.version = version;
         this.folder = folder;
         this.peers = peers;
@@ -247,8 +249,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
             case HandshakeVerdict.Outdated(KnownProcess former) -> {
                 if (folder.giveUpIfOlderThan(former, nowNanos)) node.folderIsOutdated(peer);
             }
-            case HandshakeVerdict.Removed(NodeEntry entry) ->
-                    RemovedNodeNotice.record(entry, self.id(), catalog);
+            case HandshakeVerdict.Removed(NodeEntry entry) -> removals.received(peer, entry);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.ErrorCode;
@@ -41,8 +42,16 @@ final class MemberChanges {
     private final PbftState state;
     private final List<Pending> pending = new ArrayList<>();
 
-    MemberChanges(PbftState state) {
+    /// Those that the table has, or is being altered to.
+    private int replicas;
+
+    MemberChanges(PbftState state, int replicas) {
         this.state = state;
+        this.replicas = replicas;
+    }
+
+    void policyChanged(PolicyChange change) {
+        replicas = change.to().replicas();
     }
 
     void request(RequestTag tag, AdminOperation.ChangeMembers request) {
@@ -78,7 +87,7 @@ final class MemberChanges {
                             + change.epoch
                             + "; look up the shard and retry";
         else if (change.epoch == now.epoch() && !change.hasBegun)
-            obstacle = MemberSteps.findProblem(now, change.changes);
+            obstacle = MemberSteps.findProblem(now, change.changes, replicas);
         if (obstacle != null) {
             state.refuse(change.tag.id(), ErrorCode.MEMBER_CHANGE_REFUSED, obstacle);
         } else if (change.epoch == now.epoch() && nextStep(change).isEmpty()) {
@@ -132,7 +141,7 @@ final class MemberChanges {
     private Optional<ShardDescriptor> nextStep(Pending change) {
         ShardDescriptor now = state.members().descriptor();
         if (change.epoch != now.epoch() || !state.isInitialized()) return Optional.empty();
-        return change.hasBegun || MemberSteps.findProblem(now, change.changes) == null
+        return change.hasBegun || MemberSteps.findProblem(now, change.changes, replicas) == null
                 ? MemberSteps.next(now, change.changes)
                 : Optional.empty();
     }

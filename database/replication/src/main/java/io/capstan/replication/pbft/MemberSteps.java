@@ -59,8 +59,10 @@ final class MemberSteps {
         };
     }
 
-    /// Why the shard cannot be changed like this, or null.
-    static @Nullable String findProblem(ShardDescriptor now, List<MemberChange> changes) {
+    /// Why the shard cannot be changed like this, or null. Any node can ask, and fewer voters
+    /// tolerate fewer liars. So they go below `replicas` only by a change of the table's policy.
+    static @Nullable String findProblem(
+            ShardDescriptor now, List<MemberChange> changes, int replicas) {
         if (changes.isEmpty()) return "got a request with no change at all";
         for (MemberChange change : changes) {
             Optional<NodeId> holder = now.nodeOf(change.replica());
@@ -78,10 +80,14 @@ final class MemberSteps {
         Members last = Members.of(after(now, changes));
         if (last.voters().stream().map(last::nodeOf).distinct().count() < last.voters().size())
             return "cannot have two voters on one node";
-        return last.voters().size() < Members.MIN_VOTERS
+        int needed =
+                Math.max(
+                        Members.MIN_VOTERS,
+                        Math.min(replicas, now.configuration().voters().size()));
+        return last.voters().size() < needed
                 ? "needs "
-                        + Members.MIN_VOTERS
-                        + " voters to tolerate a liar; add a node, and move the replica there"
+                        + needed
+                        + " voters to tolerate its liars; add a node, and move the replica there"
                 : null;
     }
 }

@@ -111,13 +111,14 @@ final class Ordering {
 
     /// A request that the backups cannot check would hold up all batches after its own.
     private boolean isCheckable(RequestPool.Waiting waiting) {
-        return waiting.isConfirmed
+        return pool.isConfirmed(waiting)
                 || (waiting.request != null && trusts(state, waiting.request.origin()));
     }
 
     /// Whether the primary needs no backup's word for the requests of this router: that of its own
     /// node has asked everybody, and that of another voter's node has asked that voter.
     static boolean trusts(PbftState state, NodeId router) {
+        if (state.isCautious()) return false;
         Peer voter = state.peers.voterOn(router);
         return voter != null && (voter == state.primaryPeer() || state.members().weakQuorum() <= 2);
     }

@@ -18,6 +18,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.keys.Lie;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
@@ -107,7 +108,7 @@ final class PbftReplica implements Replica<PbftMessage> {
         batches = new Batches(state);
         execution = new Execution(state, pool, recovered);
         commitment = new Commitment(state, batches, execution);
-        changes = new MemberChanges(state);
+        changes = new MemberChanges(state, context.policy().replicas());
         transfer = new PrimaryTransfer(state);
         speed = new PrimarySpeed(state);
         ordering = new Ordering(state, pool, batches, changes, speed);
@@ -150,8 +151,9 @@ final class PbftReplica implements Replica<PbftMessage> {
                     state.peers.catalogNames(row);
             case ActorInput.PressureChanged<PbftMessage>(ResourcePressure pressure) ->
                     pressureChanged(pressure);
-            case ActorInput.PolicyChanged<PbftMessage> _,
-                    ActorInput.EpochChanged<PbftMessage> _,
+            case ActorInput.PolicyChanged<PbftMessage>(PolicyChange change) ->
+                    changes.policyChanged(change);
+            case ActorInput.EpochChanged<PbftMessage> _,
                     ActorInput.CallAnswered<PbftMessage> _ -> {}
         }
     }

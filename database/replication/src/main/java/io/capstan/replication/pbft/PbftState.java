@@ -64,6 +64,9 @@ final class PbftState {
     /// Views that were left since the last one that worked. Each doubles the timeouts.
     int failedViews;
 
+    /// See [#isCautious].
+    long cautiousUntilNanos = Long.MIN_VALUE;
+
     /// A primary proposes before its batch is durable. After a restart it may have forgotten
     /// proposals, so it makes no more in that view.
     boolean restartedInView;
@@ -161,6 +164,12 @@ final class PbftState {
 
     long nanos() {
         return now.monotonicNanos();
+    }
+
+    /// Whether requests were held up in a recent view. That may be the work of a router that gives
+    /// each replica other requests, so a request is now proposed only if a quorum has it.
+    boolean isCautious() {
+        return nanos() < cautiousUntilNanos;
     }
 
     long timeoutNanos() {

@@ -14,6 +14,10 @@ final class PrimarySpeed {
     /// So many agreements may pass before a request is proposed.
     private static final int ALLOWED_ROUNDS = 3;
 
+    /// A primary can make quick batches at will. So they reduce the excess only by a share of the
+    /// time that passes, not by their number.
+    private static final int TIME_PER_CREDIT = 4;
+
     private final PbftState state;
     private long timedSequence;
     private long acceptedNanos;
@@ -26,6 +30,7 @@ final class PrimarySpeed {
     }
 
     void accepted(Batch batch, long arrivalNanos) {
+        long creditNanos = (state.nanos() - lastBatchNanos) / TIME_PER_CREDIT;
         lastBatchNanos = state.nanos();
         if (timedSequence == 0) {
             timedSequence = batch.sequence();
@@ -39,7 +44,11 @@ final class PrimarySpeed {
         // One long wait is a pause or a lost message.
         excessNanos =
                 Math.clamp(
-                        excessNanos + Math.min(excess, state.timeoutNanos() / 3),
+                        excessNanos
+                                + Math.clamp(
+                                        excess,
+                                        -Math.max(0, creditNanos),
+                                        state.timeoutNanos() / 3),
                         0,
                         2 * state.timeoutNanos());
     }

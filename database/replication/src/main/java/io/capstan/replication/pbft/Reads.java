@@ -40,6 +40,7 @@ final class Reads {
     }
 
     void query(Request request, Query query) {
+        pool.forgetRead(request.id());
         if (!state.isInitialized()) {
             state.refuse(
                     request.id(),

@@ -78,8 +78,9 @@ final class RequestExchange {
         List<Bytes> reads = new ArrayList<>();
         long bytes = 0;
         for (RequestPool.Waiting request : overdue) {
-            if (!request.isConfirmed || request.isProposed || primary.hasReceived(request.digest))
-                continue;
+            if (request.holders < state.members().weakQuorum()
+                    || request.isProposed
+                    || primary.hasReceived(request.digest)) continue;
             long weight = (long) request.body.length() + Batch.OVERHEAD_BYTES;
             if (bytes > 0 && bytes + weight > state.options.maxAppendBytes()) break;
             bytes += weight;

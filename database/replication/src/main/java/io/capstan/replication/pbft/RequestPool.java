@@ -36,8 +36,8 @@ final class RequestPool {
         /// Null as long as it has only been forwarded.
         @Nullable Request request;
 
-        /// f + 1 voters have it, so it can be agreed on, and must be.
-        boolean isConfirmed;
+        /// The voters that are known to have it.
+        int holders;
 
         boolean isProposed;
         boolean isReleased;
@@ -50,6 +50,10 @@ final class RequestPool {
         }
     }
 
+    /// For how long a replica [is cautious][PbftState#isCautious], which costs each request a round
+    /// of messages. A lying router can stall the shard once in this time.
+    private static final long CAUTION_NANOS = 300_000_000_000L;
+
     final RecentRequests recent = new RecentRequests();
 
     /// Told of each request that needs a batch, and of its router.
@@ -57,6 +61,7 @@ final class RequestPool {
 
     private final PbftState state;
     private final Map<Bytes, Waiting> waiting = new LinkedHashMap<>();
+    private final Map<RequestId, Waiting> readsById = new LinkedHashMap<>();
     private long bytes;
 
     RequestPool(PbftState state) {
@@ -88,6 +93,13 @@ final class RequestPool {
         }
     }
 
+    /// The host answers by id, and gives a replica an id again only after it has forgotten the
+    /// earlier request. That one's place in the log may be too old for the new one.
+    void forgetRead(RequestId id) {
+        Waiting earlier = readsById.remove(id);
+        if (earlier != null) earlier.request = null;
+    }
+
     void addRead(Request request) {
         Bytes tag = RequestTagCodec.INSTANCE.encode(request.tag());
         Bytes digest = Batch.digestOfRead(tag);
@@ -113,7 +125,9 @@ final class RequestPool {
                             + state.node
                             + "; retry later");
         } else {
-            keep(fresh).request = request;
+            Waiting kept = keep(fresh);
+            kept.request = request;
+            if (kept.isRead) readsById.put(request.id(), kept);
         }
         arrivals.accept(fresh.digest, request.origin());
     }
@@ -136,7 +150,7 @@ final class RequestPool {
         Waiting earlier = waiting.putIfAbsent(fresh.digest, fresh);
         if (earlier != null) return earlier;
         bytes += fresh.body.length();
-        confirm(fresh);
+        countHolders(fresh);
         return fresh;
     }
 
@@ -144,12 +158,22 @@ final class RequestPool {
         for (Bytes digest : digests) {
             peer.received(digest);
             Waiting request = waiting.get(digest);
-            if (request != null && !request.isConfirmed) confirm(request);
+            if (request != null) countHolders(request);
         }
     }
 
-    private void confirm(Waiting request) {
-        request.isConfirmed = isHeld(request.digest, peer -> peer.isSelf);
+    private void countHolders(Waiting request) {
+        request.holders =
+                Math.max(
+                        request.holders,
+                        state.peers.countVoters(
+                                peer -> peer.isSelf || peer.hasReceived(request.digest)));
+    }
+
+    /// Whether so many voters have it that it can be agreed on, and must be.
+    boolean isConfirmed(Waiting request) {
+        return request.holders
+                >= (state.isCautious() ? state.members().quorum() : state.members().weakQuorum());
     }
 
     /// Whether f + 1 voters have said that they have the request, or are known to.
@@ -171,7 +195,7 @@ final class RequestPool {
     @Nullable Waiting oldestOwed() {
         for (Waiting request : waiting.values()) {
             if (!isOverdue(request)) break;
-            if (request.isConfirmed) return request;
+            if (isConfirmed(request)) return request;
         }
         return null;
     }
@@ -199,6 +223,8 @@ final class RequestPool {
 
     /// Proposals of an earlier view or epoch may never commit.
     void forgetProposals() {
+        if (waiting.values().stream().anyMatch(this::isOverdue))
+            state.cautiousUntilNanos = state.nanos() + CAUTION_NANOS;
         for (Waiting request : waiting.values()) request.isProposed = false;
     }
 
@@ -250,6 +276,7 @@ final class RequestPool {
     private void remove(@Nullable Waiting request) {
         if (request == null) return;
         waiting.remove(request.digest);
+        if (request.isRead && request.request != null) readsById.remove(request.request.id());
         bytes -= request.body.length();
     }
 }

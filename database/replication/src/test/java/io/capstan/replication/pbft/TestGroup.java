@@ -35,9 +35,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
-/// Four replicas with a network and disks that take no time. `r2` is the first primary.
+/// Replicas with a network and disks that take no time. `r2` is the first primary.
 final class TestGroup {
     static final ShardId SHARD = new ShardId(1);
 
@@ -56,14 +56,20 @@ final class TestGroup {
     /// The node that requests come from.
     NodeId router = new NodeId(9);
 
+    final int replicas;
     long millis;
     private final GroupInvariants<PbftMessage> invariants = new PbftGroupInvariants();
     private long requests;
 
     TestGroup() {
+        this(4);
+    }
+
+    TestGroup(int replicas) {
+        this.replicas = replicas;
         List<Member> all =
-                Stream.of(1, 2, 3, 4)
-                        .map(id -> new Member(new ReplicaId(id), new NodeId(id)))
+                IntStream.rangeClosed(1, replicas)
+                        .mapToObj(id -> new Member(new ReplicaId(id), new NodeId(id)))
                         .toList();
         ShardDescriptor descriptor =
                 new ShardDescriptor(
@@ -119,7 +125,7 @@ final class TestGroup {
         request(to, command().tag(), new AdminOperation.TransferLeadership(new ReplicaId(target)));
     }
 
-    private void request(int to, RequestTag tag, Operation operation) {
+    void request(int to, RequestTag tag, Operation operation) {
         member(to)
                 .inputs
                 .add(

@@ -9,7 +9,6 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.actor.Timer;
-import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -22,6 +21,7 @@ import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.LogRecord;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.protocol.ReplicaContext;
@@ -57,13 +57,14 @@ import java.util.stream.Stream;
 final class TestMember {
     private static final ReplicationOptions OPTIONS = options();
     private static final List<Keyring> KEYS =
-            Stream.of(1, 2, 3, 4).map(id -> Keyring.ofSeed(new NodeId(id))).toList();
+            Stream.of(1, 2, 3, 4, 5, 6, 7).map(id -> Keyring.ofSeed(new NodeId(id))).toList();
 
     final ActorAddress address;
     final Keyring keys;
     final ArrayDeque<ActorInput<PbftMessage>> inputs = new ArrayDeque<>();
     final List<Command> applied = new ArrayList<>();
     final List<ActorEvent> events = new ArrayList<>();
+    final List<RequestId> answeredQueries = new ArrayList<>();
     final List<Outcome> replies = new ArrayList<>();
     boolean isDiskStalled;
     Replica<PbftMessage> replica;
@@ -125,7 +126,15 @@ final class TestMember {
                         descriptor,
                         address.replica(),
                         address.node(),
-                        TablePolicy.DEFAULT,
+                        new ProtocolRegistry(List.of(PbftRules.INSTANCE))
+                                .parse(
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "replication",
+                                                        "pbft",
+                                                        "replicas",
+                                                        "" + group.replicas)))
+                                .orElseThrow(),
                         new Randomness(1),
                         OPTIONS,
                         ClusterVersion.NEVER_RAISED,
@@ -254,7 +263,9 @@ final class TestMember {
         }
 
         @Override
-        public void answerQuery(RequestId id, Position notBefore, ReplicaEvidence evidence) {}
+        public void answerQuery(RequestId id, Position notBefore, ReplicaEvidence evidence) {
+            answeredQueries.add(id);
+        }
 
         @Override
         public void reply(RequestId id, Outcome outcome) {
