@@ -65,7 +65,6 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <gjf.version>2.0.0</gjf.version>
-    <format.since>NONE</format.since> <!-- a commit: only files that differ from it are formatted -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
@@ -302,7 +301,6 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
-            <ratchetFrom>${format.since}</ratchetFrom>
             <java>
               <googleJavaFormat><version>${gjf.version}</version><style>AOSP</style></googleJavaFormat>
               <formatAnnotations/>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Programs written for the last release still compile and link: compares the types that docs/use/client.md lists as the
-# public API with those of the release. It needs the repository's history.
+# Programs written for the releases still compile and link: compares the types that docs/use/client.md lists as the
+# public API with those of each. It needs the repository's history.
 # The last line is `N passed, N failed`.
 set -euo pipefail
 
@@ -11,7 +11,7 @@ cd "$root"
 . scripts/check/compile.sh
 . scripts/temporary.sh
 
-release=ec40080
+releases='ec40080 2f89bec3'
 work=$(temporary_folder)
 trap 'rm -rf "$work"' EXIT
 passed=0 failed=0
@@ -62,6 +62,7 @@ unpack_build() {
 # Compiles the listed types that the release has, and what they need, into $work/old.
 compile_release() {
     local type folder sources=$work/sources
+    rm -rf "$work/archive" "$sources" "$work/old"
     mkdir "$work/archive" "$sources"
     git archive "$release" '*/src/main/java/*' | tar -x -C "$work/archive" || return 1
     while read -r folder; do cp -R "$folder/." "$sources"; done < <(find "$work/archive" -path '*/src/main/java')
@@ -100,26 +101,40 @@ records() { # FOLDER CLASS-FILES...
         on && /^}/ { print line }'
 }
 
-# japicmp accepts a new component if the former constructor stays, but a record pattern no longer compiles then.
-records_have_the_same_components() {
+# Prints one line for each constant of an enum, and for each permitted subtype of a sealed type.
+cases() { # FOLDER CLASS-FILES...
+    (cd "$1" && jdk javap -v "${@:2}") | awk '
+        /^  this_class:/ { type = $NF }
+        /^[^ ]/ { permits = $0 == "PermittedSubclasses:"; next }
+        permits { print type, $1 }
+        /^  public static final / { field = $NF }
+        /^    flags:.*ACC_ENUM/ { print type, field }'
+}
+
+# japicmp accepts a new component if the former constructor stays, and a new case. But a record pattern, or a switch
+# without a default, no longer compiles then.
+have_the_same() { # records | cases
     local classes
     classes=$(cd "$work/old" && find io -name '*.class' | grep -Ff <(sed 's/$/.class/' "$work/types" && sed 's/$/$/' "$work/types"))
     # shellcheck disable=SC2086
-    records "$work/old" $classes >"$work/old.records" && [ -s "$work/old.records" ] || return 1
+    "$1" "$work/old" $classes >"$work/old.shape" && [ -s "$work/old.shape" ] || return 1
     # shellcheck disable=SC2086
-    records "$work/new" $classes 2>/dev/null >"$work/new.records" || true # javap fails for a class that is gone
-    diff -U0 --label "$release" --label now "$work/old.records" "$work/new.records"
+    "$1" "$work/new" $classes 2>/dev/null >"$work/new.shape" || true # javap fails for a class that is gone
+    diff -U0 --label "$release" --label now "$work/old.shape" "$work/new.shape"
 }
 
 require_jdk25 && require_maven || give_up "nothing was compared"
-git cat-file -e "$release^{commit}" 2>/dev/null ||
-    give_up "The history here lacks commit $release. In a shallow clone, run \`git fetch --unshallow\`; without a clone, make one."
 unpack_build || give_up "cannot build Capstan"
-compile_release || give_up "cannot compile commit $release"
 japicmp=$(japicmp_library) || give_up "Maven cannot fetch japicmp"
-
-must "the API of $release is compatible in source and binary form" signatures_are_compatible
-must "its records have the same components" records_have_the_same_components
+for release in $releases; do
+    git cat-file -e "$release^{commit}" 2>/dev/null ||
+        give_up "The history here lacks commit $release. In a shallow clone, run \`git fetch --unshallow\`; without a clone, make one."
+    compile_release || give_up "cannot compile commit $release"
+    must "the API of $release is compatible in source and binary form" signatures_are_compatible
+    must "its records have the same components" have_the_same records
+    # The next release had further cases already.
+    [ "$release" = ec40080 ] || must "its enums and sealed types have the same cases" have_the_same cases
+done
 [ "$failed" -eq 0 ] || echo "docs/use/client.md says under \"The public API\" how it may change."
 echo "$passed passed, $failed failed"
 [ "$failed" -eq 0 ]

@@ -1,13 +1,12 @@
 # Sourced by check after build.sh: runs stages, alone or at the same time, and counts their results. Expects $logs, an
-# empty folder, and $only: the name of the one stage to run, or nothing.
+# empty folder.
 #
 # A stage counts as the line `N passed, N failed[, N skipped]` that it ends with says, or else as one.
 
-passes=$state/passes
+progress_seconds=20
 
 # stage NAME COMMAND...: runs the command, keeps its output in a log, and shows the end of the log if it fails.
 stage() {
-    [ -z "$only" ] || [ "$only" = "$1" ] || return 0
     local name=$1 files=$logs/$1 verdict=ok TIMEFORMAT='%0R %0U %0S' wall user system
     shift
     echo '0 1 0' >"$files.counts" # stays if this shell is killed
@@ -15,14 +14,29 @@ stage() {
     stage_counts "$files.log" "$verdict" >"$files.counts"
     read -r wall user system < <(tail -n 1 "$files.time")
     [ "$verdict" != ok ] || [ "$(<"$files.counts")" != '0 0 1' ] || verdict=skipped
-    printf '%-18s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
-    if [ "$verdict" = ok ]; then mkdir -p "$passes" && date +%s >"$passes/$name"; else show_end "$files.log"; fi
+    printf '%-28s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
+    [ "$verdict" = ok ] || show_end "$files.log"
+    echo "$verdict" >"$files.verdict"
 }
 
-# Sorts the names of stages by when they last passed in this folder, so that a long run shows its failures early.
-doubtful_first() {
-    local name
-    while read -r name; do echo "$(cat "$passes/$name" 2>/dev/null || echo 0) $name"; done | sort -sn -k1,1 | cut -d' ' -f2
+# Says which stages are at work, and how many tests they have done, until the check ends.
+report_progress() {
+    local due=$((SECONDS + progress_seconds))
+    while [ -d "$work" ] && kill -0 $$ 2>/dev/null; do
+        sleep 0.5
+        [ "$SECONDS" -ge "$due" ] || continue
+        due=$((SECONDS + progress_seconds))
+        printf '  %4d s  %s\n' "$SECONDS" "$(running_stages | paste -s -d, - | sed 's/,/, /g')"
+    done
+}
+
+running_stages() {
+    local counts tests
+    for counts in "$logs"/*.counts; do
+        [ ! -e "${counts%.counts}.verdict" ] || continue
+        tests=$(grep -cs ' :: SUCCESSFUL$' "${counts%.counts}.log") || tests=''
+        echo "$(basename "$counts" .counts)${tests:+ ($tests tests)}"
+    done
 }
 
 # Prints how many passed, failed and were skipped. A stage that failed counts at least one failure, whatever it says.
@@ -35,7 +49,7 @@ stage_counts() { # LOG VERDICT
 
 show_end() {
     echo "  --- the end of $1:"
-    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: |^\s*$' "$1" || true; } |
+    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: | :: (STARTED|SUCCESSFUL)$|^\s*$' "$1" || true; } |
         tail -n 40 | sed 's/^/  | /'
 }
 
@@ -59,7 +73,8 @@ total() {
 }
 
 finish() {
-    printf '%-26s %4d s\n' all "$SECONDS"
+    kill "$reporter" 2>/dev/null || true
+    printf '%-36s %4d s\n' all "$SECONDS"
     total
     exit
 }

@@ -3,15 +3,26 @@
 #
 # Maven starts one or two JVMs per module, and each of them loads and warms up the same classes again.
 
-# Tests in these packages use sockets and real clocks; all other modules' tests only compute. The two lists take about
-# equally long, and run at the same time.
+# Tests in these packages use sockets and real clocks; all other modules' tests only compute. The three lists
+# run at the same time, because their tests mostly wait.
 process_packages='client verify bench cli acceptance.node acceptance.start acceptance.verify'
-cluster_packages='backup saga server acceptance'
+server_packages='backup saga server acceptance.backup'
+cluster_packages=acceptance # what no other list has of it
+pure_acceptance=acceptance.architecture
 
 # Each list has its own ports, or a test could take one that a test of the other has found free. Chromium refuses some
 # ports below 10100, and the verifier takes those from 12000.
 process_ports=8400..9999
-cluster_ports=10500..11950
+server_ports=10150..11050
+cluster_ports=11100..11950
+
+# Tests whose verdict depends on chance or on files outside the repository.
+left_out=--exclude-tag=deep
+
+# Runs those tests too, and gives the generated ones ten times as many cases.
+thoroughly() { # COMMAND...
+    left_out='' rounds=10 "$@"
+}
 
 # The tests of codecs provoke millions of exceptions, and the outer frames of their traces are all JUnit's.
 short_traces=-XX:MaxJavaStackTraceDepth=40
@@ -21,7 +32,8 @@ modules_except() { # MODULES
 }
 
 pure_tests() {
-    jit="$jit $small_objects $short_traces" run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
+    jit="$optimizing_jit $small_objects $short_traces" run_tests pure \
+        "$pure_acceptance $(modules_except "$process_packages $server_packages $cluster_packages")" "$jars"
 }
 
 # The balancer's tests with more seeds, and with a model of the largest cluster that the manual describes.
@@ -38,10 +50,14 @@ process_tests() {
         jit="$jit -Dcapstan.ports=$process_ports" run_tests process "$process_packages" "$jars"
 }
 
+server_tests() {
+    jit="$jit -Dcapstan.ports=$server_ports" run_tests server "$server_packages" "$jars"
+}
+
 cluster_tests() {
     # shellcheck disable=SC2046,SC2086
     jit="$jit -Dcapstan.ports=$cluster_ports" run_tests cluster "$cluster_packages" "$jars" \
-        $(printf -- '--exclude-package=io.capstan.%s ' $process_packages)
+        $(printf -- '--exclude-package=io.capstan.%s ' $process_packages $server_packages $pure_acceptance)
 }
 
 # The JVM runs in a module's folder, as under Maven: tests find other files of the repository below `../..`.
@@ -49,9 +65,9 @@ run_tests() ( # NAME PACKAGES PRODUCT-CLASSPATH JUNIT-OPTION...
     local reports=$logs/reports-$1 status=0
     cd "$root/testing/acceptance" || return 1
     # shellcheck disable=SC2046,SC2086
-    "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap $trusted_classes -ea -Xmx1g -Djava.io.tmpdir="$work" \
+    "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap $trusted_classes -ea -Xmx1g -Dcapstan.rounds="${rounds:-1}" -Djava.io.tmpdir="$work" \
         -cp "$3:$test_classes:$(test_libraries)" org.junit.platform.console.ConsoleLauncher execute \
-        --disable-banner --disable-ansi-colors --details=none --fail-if-no-tests --reports-dir="$reports" \
+        --disable-banner --disable-ansi-colors --details=testfeed $left_out --fail-if-no-tests --reports-dir="$reports" \
         --include-classname='.*' $(printf -- '--select-package=io.capstan.%s ' $2) "${@:4}" || status=$?
     write_class_times "$reports"
     count_tests "$reports"

@@ -30,8 +30,7 @@ import java.util.Set;
 /// - `workload`: as in `sim --workload`; then `level` is the isolation level.
 /// - `reshard`: `on` to split and merge shards, as in `sim --reshard`.
 /// - `invariants`: `off` if a law that clients can observe must catch it, `on` if an invariant may.
-/// - `seed`: the recorded seed that catches it; `./capstan mutants --record` updates it. A mutant
-///   without one has not been caught yet ([#UNRECORDED]), and its replay fails.
+/// - `seed`: a seed that has caught it, and is tried first; `./capstan mutants --record` updates it (default: [#UNRECORDED]).
 public record Mutant(
         String name,
         String rule,

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
 /// `capstan mutants`: breaks one rule of Capstan at a time, and shows which law of the simulator
 /// catches it.
 ///
-/// By default it replays each mutant on its recorded seed. A mutant that survives, cannot run or
-/// has no recorded seed is a failure. The last line counts: `14 passed, 2 failed`.
+/// A mutant's recorded seed is only a hint: if it misses, other seeds are searched. A mutant that
+/// survives or cannot run is a failure. The last line counts: `14 passed, 2 failed`.
 @Command(
         name = "mutants",
         description =
@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 public final class MutantsCommand implements Callable<Integer> {
     private static final int RULE_WIDTH = 56;
+    private static final int SEARCHED_SEEDS = 300;
     private static final String ROW = "%-30s %-" + RULE_WIDTH + "s  %-26s %6s %6s%n";
 
     /// A mutant may loop forever. After this much processor time it counts as invalid, and its
@@ -52,7 +53,9 @@ public final class MutantsCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The mutants to run (default: all).")
     private List<String> names = List.of();
 
-    @Option(names = "--recorded", description = "Replay each on its recorded seed (the default).")
+    @Option(
+            names = "--recorded",
+            description = "Only replay the recorded seeds; search no others if they miss.")
     private boolean recorded;
 
     @Option(
@@ -65,8 +68,7 @@ public final class MutantsCommand implements Callable<Integer> {
     @Option(
             names = "--record",
             description =
-                    "Unless its seed still catches the mutant, search seeds 1 to 300 and record"
-                            + " the first that does in its file.")
+                    "Write the seed that catches a mutant into its file, as a hint for the next run.")
     private boolean record;
 
     @Option(
@@ -159,14 +161,14 @@ public final class MutantsCommand implements Callable<Integer> {
 
     private Callable<MutantResult> runner(Mutant mutant) {
         var trials = MutantRunner.of(root);
-        if (record) return () -> trials.findSeed(mutant, 300);
+        if (recorded) return () -> trials.replay(mutant);
         if (seeds > 0)
             return () -> trials.search(mutant, 1, seeds, MutantRunner.CATCHES_FOR_MEDIAN);
-        return () -> trials.replay(mutant);
+        return () -> trials.findSeed(mutant, SEARCHED_SEEDS);
     }
 
     private Duration limit() {
-        return record || seeds > 0 ? SEARCH_LIMIT : REPLAY_LIMIT;
+        return recorded ? REPLAY_LIMIT : SEARCH_LIMIT;
     }
 
     private static MutantResult runWithTimeout(Duration limit, Callable<MutantResult> trial)

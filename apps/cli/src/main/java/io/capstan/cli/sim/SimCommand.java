@@ -86,10 +86,17 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--no-shrink", description = "Do not minimize the fault schedule of a failure.")
     private boolean noShrink;
 
+    @Option(
+            names = "--no-coverage",
+            description =
+                    "Do not fail if the seeds have covered too little, as a few may by chance.")
+    private boolean noCoverage;
+
     private SimCommand() {}
 
     public static CommandLine with(Terminal terminal) {
         return new CommandLine(new SimCommand())
+                .addSubcommand(new SimCampaignsCommand(terminal))
                 .addSubcommand(new SimDetectionCommand(terminal))
                 .addSubcommand(new SimStormCommand(terminal));
     }
@@ -124,7 +131,7 @@ public final class SimCommand implements Callable<Integer> {
 
     private int campaign(CampaignOptions options) {
         CampaignReport report = Campaign.run(options, this::printRun);
-        List<String> missing = CoverageCheck.findGaps(report);
+        List<String> missing = noCoverage ? List.of() : CoverageCheck.findGaps(report);
         if (json) out().println(JsonReport.of(report, Version.commit(), missing));
         else TextReport.summary(report, missing).forEach(out()::println);
         report.firstViolated().ifPresent(run -> explain(run.result()));

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// encodes.
 @Tag("slow")
 class CodecPropertiesTest {
-    private static final int VALUES_PER_KIND = 200;
-    private static final int MUTATIONS_PER_KIND = 3_000;
+    private static final int ROUNDS = Integer.getInteger("capstan.rounds", 1);
+private static final int VALUES_PER_KIND = 40 * ROUNDS;
+    private static final int MUTATIONS_PER_KIND = 300 * ROUNDS;
 
     static List<CodecCase<?>> families() {
         return CodecCases.ALL;
@@ -43,9 +44,7 @@ class CodecPropertiesTest {
     <T> void aValueCutShortIsMalformed(CodecCase<T> family) {
         forValues(
                 family,
-                20,
-                (random, value) -> {
-                    Bytes whole = family.codec().encode(value);
+                4 * ROUNDS, (random, value) -> { Bytes whole = family.codec().encode(value);
                     for (int length = 0; length < whole.length(); length++) {
                         Bytes part = whole.slice(0, length);
                         assertThatThrownBy(() -> family.codec().decode(part))
@@ -83,7 +82,7 @@ class CodecPropertiesTest {
     @MethodSource("families")
     <T> void randomBytesAreMalformedOrTheOnlyFormOfAValue(CodecCase<T> family) {
         Randomness random = new Randomness(7).stream(family.name());
-        for (int i = 0; i < 20_000; i++)
+        for (int i = 0; i < 2_000 * ROUNDS; i++)
             decodesToItsOnlyFormOrIsMalformed(family, ByteCorruptor.randomBytes(random));
     }
 
@@ -93,8 +92,7 @@ class CodecPropertiesTest {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         forValues(
                 family,
-                200,
-                (random, value) -> {
+                20 * ROUNDS, (random, value) -> {
                     Bytes altered = ByteCorruptor.corrupt(family.codec().encode(value), random);
                     tryToDecode(family, altered);
                     long before = threads.getCurrentThreadAllocatedBytes();

@@ -1,5 +1,9 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.random.Randomness;
+import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,41 +21,57 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks configuration changes against the cases that etcd's Raft library publishes: voters,
-/// outgoing voters and learners after each command, or the reason for its refusal. The lines about
-/// progress and the word `autoleave` belong to that library's bookkeeping and are not compared.
+/// `v4` makes replica 4 a voter, `l4` a learner, and `r4` removes it.
 final class ConfigurationChangeTest {
-    private static final Configuration NOBODY = Configuration.ofVoters(List.of());
+@Test
+void everyChangeEndsWithTheRolesThatWereAskedForAndKeepsMajoritiesOverlapping() {
+Randomness random = new Randomness(1);
+Configuration now = Configuration.ofVoters(TestGroup.ids(1, 3));
+for (int round = 0; round < 2_000; round++) {
+List<String> words = Stream.generate(() -> random.pick(List.of("v", "l", "r")) + (1 + random.below(5))).limit(1L + random.below(4)).toList();
+now = change(now, steps(String.join(" ", words)));
+}
+}
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "joint_autoleave.txt",
-                "joint_idempotency.txt",
-                "joint_learners_next.txt",
-                "joint_safety.txt",
-                "simple_idempotency.txt",
-                "simple_promote_demote.txt",
-                "simple_safety.txt",
-                "update.txt",
-                "zero.txt"
-            })
-    void everyPublishedCaseEndsAsPublished(String file) throws IOException {
-        Path cases = corpus().resolve("confchange/testdata").resolve(file);
-        assumeTrue(Files.exists(cases), "skipped: no published cases at " + cases);
-        Configuration now = NOBODY;
-        int compared = 0;
-        for (List<String> block : blocks(Files.readAllLines(cases))) {
-            int rule = block.indexOf("----");
-            ConfigurationChange.Transition verdict = carryOut(now, block.subList(0, rule));
-            String expected = block.get(rule + 1).replace(" autoleave", "");
-            assertThat(describe(verdict)).as("%s: %s", file, block).isEqualTo(expected);
-            if (verdict instanceof ConfigurationChange.Transition.Next next)
-                now = next.configuration();
-            compared++;
-        }
-        assertThat(compared).isPositive();
-    }
+private static Configuration change(Configuration before, List<ConfigurationChange.Step> steps) {
+Configuration wanted = applied(before, steps);
+ConfigurationChange.Transition first = ConfigurationChange.simpleOrJoint(before, steps);
+if (wanted.voters().isEmpty()) {
+assertThat(first).isInstanceOf(ConfigurationChange.Transition.Impossible.class);
+return before;
+}
+Configuration next = reached(first);
+long changedVoters = TestGroup.ids(1, 5).stream().filter(id -> before.voters().contains(id) != wanted.voters().contains(id)).count();
+assertThat(next.outgoing()).isEqualTo(changedVoters > 1 ? before.voters() : Set.of());
+assertThat(next.learners()).noneMatch(next.outgoing()::contains);
+assertThat(next.isJoint() ? reached(ConfigurationChange.leaveJoint(next)) : next).isEqualTo(wanted);
+return wanted;
+}
+
+private static Configuration applied(Configuration before, List<ConfigurationChange.Step> steps) {
+var voters = new TreeSet<>(before.voters());
+var learners = new TreeSet<>(before.learners());
+for (ConfigurationChange.Step step : steps) {
+voters.remove(step.replica());
+learners.remove(step.replica());
+if (step instanceof ConfigurationChange.Step.AddVoter) voters.add(step.replica());
+if (step instanceof ConfigurationChange.Step.AddLearner) learners.add(step.replica());
+}
+return new Configuration(voters, new TreeSet<>(), learners, new TreeSet<>());
+}
+
+private static Configuration reached(ConfigurationChange.Transition transition) {
+return ((ConfigurationChange.Transition.Next) transition).configuration();
+}
+
+@Test
+void aJointConfigurationCanOnlyBeLeftAndNoOtherCan() {
+Configuration three = Configuration.ofVoters(TestGroup.ids(1, 3));
+Configuration joint = reached(ConfigurationChange.enterJoint(three, steps("v4 l1")));
+
+assertThat(List.of(ConfigurationChange.simple(joint, steps("l5")), ConfigurationChange.enterJoint(joint, steps("v5")), ConfigurationChange.leaveJoint(three)))
+.hasOnlyElementsOfType(ConfigurationChange.Transition.Impossible.class);
+}
 
     @Test
     void aSimpleChangeIsTakenWhereItIsSafe() {
@@ -64,36 +84,7 @@ final class ConfigurationChangeTest {
                 .isEqualTo("removed all voters");
     }
 
-    private static Path corpus() {
-        Path at = Path.of("").toAbsolutePath();
-        while (at != null && !Files.exists(at.resolve("../shared/corpora"))) at = at.getParent();
-        return (at == null ? Path.of("") : at).resolve("../shared/corpora/etcd-raft");
-    }
-
-    private static List<List<String>> blocks(List<String> lines) {
-        List<List<String>> blocks = new ArrayList<>();
-        List<String> block = new ArrayList<>();
-        for (String line : lines) {
-            if (line.startsWith("#")) continue;
-            if (!line.isBlank()) block.add(line);
-            else if (!block.isEmpty()) {
-                blocks.add(block);
-                block = new ArrayList<>();
-            }
-        }
-        if (!block.isEmpty()) blocks.add(block);
-        return blocks;
-    }
-
-    private static ConfigurationChange.Transition carryOut(
-            Configuration now, List<String> command) {
-        List<ConfigurationChange.Step> steps =
-                command.size() > 1 ? steps(command.get(1)) : List.of();
-        String verb = command.getFirst();
-        if (verb.startsWith("simple")) return ConfigurationChange.simple(now, steps);
-        if (verb.startsWith("enter-joint")) return ConfigurationChange.enterJoint(now, steps);
-        return ConfigurationChange.leaveJoint(now);
-    }
+    
 
     private static List<ConfigurationChange.Step> steps(String text) {
         List<ConfigurationChange.Step> steps = new ArrayList<>();
@@ -103,7 +94,7 @@ final class ConfigurationChangeTest {
                 case 'v' -> steps.add(new ConfigurationChange.Step.AddVoter(replica));
                 case 'l' -> steps.add(new ConfigurationChange.Step.AddLearner(replica));
                 case 'r' -> steps.add(new ConfigurationChange.Step.Remove(replica));
-                case 'u' -> {} // a blob of that library's users; members do not change
+                
                 default -> throw new AssertionError(word);
             }
         }

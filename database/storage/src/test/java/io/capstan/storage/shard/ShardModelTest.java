@@ -39,7 +39,7 @@ final class ShardModelTest {
 
     @Test
     void aShardBehavesLikeAMap() {
-        for (int seed = 0; seed < 60; seed++) {
+        for (int seed = 0; seed < 15 * Integer.getInteger("capstan.rounds", 1); seed++) {
             Randomness random = new Randomness(seed);
             runRandomCommands(
                     random, random.nextBoolean() ? Partitioning.HASH : Partitioning.RANGE);

@@ -71,7 +71,7 @@ class ParserDifferentialTest {
         assertAgreement(StatementCorpus.ofGrammar().stream());
     }
 
-    @Test
+    @Tag("deep") @Test
     void theStatementsOfClientsHaveTheSameTree() {
         assertThat(StatementCorpus.ofClients())
                 .allSatisfy(sql -> assertThat(difference(sql)).isEmpty());

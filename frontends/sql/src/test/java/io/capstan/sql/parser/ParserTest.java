@@ -1,5 +1,6 @@
 package io.capstan.sql.parser;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// The rules that the comparison with PostgreSQL's parser does not cover.
 class ParserTest {
-    @Test
+    @Tag("deep") @Test
     void everyClientStatementParsesAndOnlyCreateFunctionIsRefused() {
         assertThat(StatementCorpus.ofClients()).hasSize(143);
         assertThat(refusedFeatures(StatementCorpus.ofClients())).isEmpty();

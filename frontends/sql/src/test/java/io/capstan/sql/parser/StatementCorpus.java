@@ -20,15 +20,12 @@ import tools.jackson.core.json.JsonFactory;
 public final class StatementCorpus {
     private StatementCorpus() {}
 
-    /// What real clients sent, in order and without repetitions. Skips the test if that corpus is
-    /// not beside the repository, or where `-Dcapstan.corpus` says.
-    public static List<String> ofClients() {
-        Path file =
-                Path.of(
-                        System.getProperty(
-                                "capstan.corpus",
-                                "../../../shared/corpora/postgres-client-statements.json"));
-        assumeTrue(Files.exists(file), "skipped: there is no " + file);
+    /// What real clients sent, in order and without repetitions. They are no part of the repository, so
+/// the test is skipped unless `CLIENT_STATEMENTS` names their file.
+public static List<String> ofClients() {
+String name = System.getenv().getOrDefault("CLIENT_STATEMENTS", "");
+assumeTrue(!name.isEmpty(), "skipped: CLIENT_STATEMENTS is not set");
+Path file = Path.of(name);
         List<String> statements = new ArrayList<>();
         try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), file)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sql.api.PreparedStatement;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// The corpus has no repetitions and no parameter values. So the test repeats the few statements
 /// that later ones depend on, makes up values, and replaces the oid that table `t` had. It loads
 /// 100 accounts instead of 100,000.
+@Tag("deep")
 class ClientCorpusTest {
     private static final String CAPTURED_OID = "16461";
 

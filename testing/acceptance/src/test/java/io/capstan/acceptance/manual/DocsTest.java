@@ -32,7 +32,7 @@ class DocsTest {
     private static final Pattern ANCHOR_LINK = Pattern.compile("\\]\\(([^)#:]*)#([^)]+)\\)");
     private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```$");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
-    private static final List<String> CHECKS = List.of("fast", "deep");
+    private static final String CHECKS = "|fast|ci|deep( status| --for \\d+[smh])?";
 
     /// System programs that examples may use.
     private static final List<String> PROGRAMS =
@@ -136,7 +136,7 @@ class DocsTest {
         return switch (program) {
             case "./capstan" -> grammar(arguments);
             case "./check" ->
-                    arguments.isEmpty() || (arguments.size() == 1 && CHECKS.containsAll(arguments))
+                    String.join(" ", arguments).matches(CHECKS)
                             ? ""
                             : "./check does not know " + arguments;
             default ->

@@ -1,0 +1,127 @@
+# Sourced by check after the other parts: the stages of ./check deep, and the order in which they run.
+#
+# The record has a file for each stage: when it last passed, how many seconds it needs, and how its last run ended. It
+# lies outside the clone, so that a new clone continues where another has stopped.
+
+record=${CAPSTAN_CHECK_RECORD:-${XDG_STATE_HOME:-$HOME/.local/state}/capstan/deep-check}
+mutant_groups=16
+
+# Prints a line for each stage: its name, and its command.
+deep_stages() {
+    local name
+    for name in $(campaign_names); do
+        echo "$name long_simulation sim campaigns $name --whole"
+        echo "fresh-$name long_simulation sim campaigns $name --fresh"
+    done
+    for name in $(seq "$mutant_groups"); do echo "mutants-$name mutant_group $name"; done
+    for name in $(live_scripts); do
+        # Some scripts have the name of a campaign.
+        if grep -qxF "$name" <<<"$(campaign_names)"; then printf live-; fi
+        echo "$name scripts/live/$name.sh"
+    done
+    cat <<'END'
+package scripts/check-package.sh
+api scripts/check-api.sh
+survival scripts/survive.sh 100000
+process-tests thoroughly process_tests
+server-tests thoroughly server_tests
+cluster-tests thoroughly cluster_tests
+pure-tests thoroughly pure_tests
+balancer-model balancer_model
+determinism determinism
+scenarios scenarios
+lint lint_all
+format format
+END
+}
+
+# The scripts in scripts/live, without the two that only the others use.
+live_scripts() {
+    basename -s .sh scripts/live/*.sh | grep -vxE 'cluster|pgbench'
+}
+
+# The stage with this name, or those of a group. Without a name, all.
+stages_named() { # NAME
+    deep_stages | awk -v name="${1/#drawn-seeds/fresh}" '
+        name == "" || $1 == name || $1 == "live-" name ||
+        (name ~ /^(fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^scripts\/live/)'
+}
+
+# Sets passed_at, needs_seconds and last_end.
+read_record() { # STAGE
+    passed_at=0 needs_seconds=0 last_end='never run'
+    [ ! -s "$record/$1" ] || read -r passed_at needs_seconds last_end <"$record/$1"
+}
+
+# Stages that have never passed are mixed, so that a short run has some of every kind.
+longest_ago_first() {
+    local name command
+    while read -r name command; do
+        read_record "$name"
+        echo "$passed_at $(cksum <<<"$name" | cut -d' ' -f1) $name $command"
+    done | sort -n -k1,1 -k2,2 | cut -d' ' -f3-
+}
+
+show_record() {
+    local name age
+    deep_stages | longest_ago_first | while read -r name _; do
+        read_record "$name"
+        age="passed $((($(date +%s) - passed_at) / 3600)) h ago"
+        [ "$passed_at" -gt 0 ] || age='never passed'
+        printf '%-28s %-20s %5d s  %s\n' "$name" "$age" "$needs_seconds" "$last_end"
+    done
+}
+
+# Prints the seconds of a time such as 90s, 20m, 2h or 1h30m.
+seconds_of() {
+    [[ ${1// /} =~ ^(([0-9]{1,4})h)?(([0-9]{1,6})m(in)?)?(([0-9]{1,8})s)?$ ]] || return 1
+    local seconds=$((10#0${BASH_REMATCH[2]} * 3600 + 10#0${BASH_REMATCH[4]} * 60 + 10#0${BASH_REMATCH[7]}))
+    [ "$seconds" -gt 0 ] && echo "$seconds"
+}
+
+# One stage after another, because some scripts limit how long a node may take. A stage that is known to need more than
+# the time that is left waits for a later run.
+run_deep_stages() { # NAME SECONDS
+    local name command end=$((SECONDS + $2)) left=0 too_long=''
+    mkdir -p "$record"
+    while read -r name command; do
+        read_record "$name"
+        [ "$needs_seconds" -lt "$2" ] || too_long+=" $name"
+        # shellcheck disable=SC2086
+        [ $((SECONDS + needs_seconds)) -lt "$end" ] && run_until "$end" "$name" $command || left=$((left + 1))
+    done <<<"$(stages_named "$1" | longest_ago_first)"
+    [ "$left" -eq 0 ] || echo "$left stages are left for the next run; ./check deep status lists them first"
+    [ -z "$too_long" ] || echo "these need a longer time:$too_long"
+}
+
+# Runs and records a stage. Fails if its time has ended first; the stage then counts neither way.
+run_until() { # END NAME COMMAND...
+    local begun=$SECONDS group
+    set -m # a process group of its own, so that all that it starts can be ended
+    stage "${@:2}" </dev/null &
+    group=$!
+    set +m
+    trap 'end_group "$group"; exit 130' INT TERM HUP
+    while kill -0 "$group" 2>/dev/null && [ "$SECONDS" -lt "$1" ]; do sleep 0.5; done
+    trap - INT TERM HUP
+    if [ -s "$logs/$2.verdict" ] || ! kill -0 "$group" 2>/dev/null; then
+        wait "$group" || true
+        last_end=$(cat "$logs/$2.verdict" 2>/dev/null || echo FAILED)
+    else
+        end_group "$group"
+        rm -f "$logs/$2.counts"
+        last_end=stopped
+        printf '%-28s stopped, because the time is over\n' "$2"
+    fi
+    [ "$last_end" != ok ] || passed_at=$(date +%s)
+    echo "$passed_at $((SECONDS - begun)) $last_end" >"$record/$2"
+    [ "$last_end" != stopped ]
+}
+
+# Scripts get ten seconds to remove their nodes and folders.
+end_group() { # GROUP
+    kill -TERM -- "-$1" || true
+    wait "$1" || true
+    for _ in $(seq 50); do kill -0 -- "-$1" || return 0; sleep 0.2; done
+    kill -KILL -- "-$1" || true
+} 2>/dev/null
