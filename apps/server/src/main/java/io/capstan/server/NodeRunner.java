@@ -257,7 +257,12 @@ public final class NodeRunner implements AutoCloseable {
             sagas =
                     register(
                             new NodeSagas(
-                                    name(), local, settings.sagaHosts(), sqlSessions, security));
+                                    name(),
+                                    local,
+                                    settings.sagaHosts(),
+                                    sqlSessions,
+                                    security,
+                                    host.memory()));
             gateways =
                     register(
                             new NodeGateways(

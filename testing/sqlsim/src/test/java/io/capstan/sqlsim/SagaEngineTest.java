@@ -24,6 +24,7 @@ import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.saga.engine.SagaEngine;
 import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.engine.port.HttpCall;
@@ -62,6 +63,7 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
             SagaValue.fields(Map.of("name", "'); DROP TABLE orders; --"));
 
     private final List<HttpCall> calls = new ArrayList<>();
+    private final NodeMemory memory = NodeMemory.ofOneThread(1 << 20);
     private List<Grant> grants = List.of(Grant.EVERYTHING);
     private int status = 503;
     private boolean exhaustsHeap;
@@ -78,7 +80,12 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
                 new SagaEngine(
                         process.client(),
                         new SagaPorts(
-                                "n1", threads, this, process::open, _ -> new Permissions(grants)));
+                                "n1",
+                                threads,
+                                this,
+                                process::open,
+                                _ -> new Permissions(grants),
+                                memory));
         engine.start();
     }
 
@@ -239,5 +246,18 @@ class SagaEngineTest extends SimulatedSqlCases implements HttpCaller {
 
         assertThat(after(1, "a").state()).isEqualTo(SagaState.FAILED);
         assertThat(after(0, "a").detail()).endsWith("out of memory");
+    }
+
+    @Test
+    void aUsedUpMemoryBudgetRefusesNewSagasAndLetsTheRunningOnesEnd() {
+        start("a", CALL);
+        pass(1);
+        assertThat(memory.usedBytes()).isPositive();
+        memory.add(memory.limitBytes());
+
+        assertThatThrownBy(() -> start("b", CALL)).hasMessageStartingWith("CAP-1103");
+        status = 200;
+        assertThat(after(3, "a").state()).isEqualTo(SagaState.DONE);
+        assertThat(memory.usedBytes()).isEqualTo(memory.limitBytes());
     }
 }

@@ -4,6 +4,8 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.memory.MemoryAccount;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -32,6 +34,8 @@ public final class NodeSagas implements AutoCloseable {
     /// Requests that are being answered; a further one is refused with `CAP-1103`.
     private static final int MAX_REQUESTS = 1_024;
 
+    private static final long HEAP_PER_REQUEST_BYTE = 8;
+
     private final Semaphore openRequests = new Semaphore(MAX_REQUESTS);
 
     /// Not virtual threads: a few long SQL statements would keep all others from running.
@@ -39,6 +43,7 @@ public final class NodeSagas implements AutoCloseable {
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().daemon().name("capstan-saga").factory());
 
+    private final NodeMemory memory;
     private final CapstanClient client;
     private final JdkHttpCaller http;
     private final SagaAccess access;
@@ -50,14 +55,18 @@ public final class NodeSagas implements AutoCloseable {
             LocalNode node,
             AllowedHosts hosts,
             ClusterSessions sql,
-            Optional<NodeSecurity> security) {
+            Optional<NodeSecurity> security,
+            NodeMemory memory) {
+        this.memory = memory;
         LocalNode trusted =
                 security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
                         .orElse(node);
         client = CapstanClient.builder().buildFor(trusted, () -> TraceContext.NONE);
         http = new JdkHttpCaller(hosts);
         access = new SagaAccess(security);
-        engine = new SagaEngine(client, new SagaPorts(name, threads, http, asOwner(sql), access));
+        engine =
+                new SagaEngine(
+                        client, new SagaPorts(name, threads, http, asOwner(sql), access, memory));
         requests = new SagaRequests(engine, access);
     }
 
@@ -104,7 +113,11 @@ public final class NodeSagas implements AutoCloseable {
     }
 
     private Outcome answer(Caller sender, Bytes body) {
-        try {
+        try (MemoryAccount decoded = memory.openAccount()) {
+            if (!decoded.tryTake(HEAP_PER_REQUEST_BYTE * body.length()))
+                return new Outcome.Refused(
+                        ErrorCode.OVERLOADED,
+                        "the node's memory_budget is used up; try again later, or ask another node");
             return requests.answer(sender, body);
         } catch (RuntimeException defect) {
             System.getLogger("capstan.saga")

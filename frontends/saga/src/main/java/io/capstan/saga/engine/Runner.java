@@ -3,6 +3,7 @@ package io.capstan.saga.engine;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.saga.SagaState;
+import io.capstan.core.memory.NodeMemory;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.rules.Progress;
 import io.capstan.saga.engine.rules.Takeover;
@@ -25,7 +26,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 /// The sagas whose leases this run of a node has, and what they share.
 final class Runner {
-    /// At either limit the node refuses new sagas, and leaves those of dead nodes to others.
+    /// At either limit, or with its memory budget used up, the node refuses new sagas, and leaves
+    /// those of dead nodes to others.
     private static final int MAX_SAGAS = 10_000;
 
     private static final int MAX_PLAN_BYTES = 64 << 20;
@@ -39,6 +41,7 @@ final class Runner {
     private final SagaStore store;
     private final StepRunner steps;
     private final Lanes turns;
+    private final NodeMemory memory;
 
     // Guarded by this.
     private final Map<String, RunningSaga> sagas = new TreeMap<>();
@@ -50,6 +53,7 @@ final class Runner {
         runtime = client.runtime();
         id = runtime.randomLong();
         node = ports.node();
+        memory = ports.memory();
         store = new SagaStore(table);
         steps = new StepRunner(client, table, ports);
         turns = new Lanes(ports.threads(), MAX_TURNS);
@@ -104,7 +108,7 @@ final class Runner {
     /// Runs a saga whose lease the caller has just stored. Of two leases for one saga the later one
     /// is kept; if that is the wrong one, the [RunnerWatch] finds the saga again.
     void adopt(StoredSaga saga) {
-        var running = new RunningSaga(this, saga);
+        var running = new RunningSaga(this, saga, memory.openAccount());
         RunningSaga former;
         synchronized (this) {
             former = sagas.get(saga.plan().id());
@@ -139,7 +143,7 @@ final class Runner {
     }
 
     synchronized boolean isFull() {
-        return sagas.size() >= MAX_SAGAS || planBytes >= MAX_PLAN_BYTES;
+        return sagas.size() >= MAX_SAGAS || planBytes >= MAX_PLAN_BYTES || memory.freeBytes() == 0;
     }
 
     synchronized SagaCounts counts() {

@@ -1,11 +1,13 @@
 package io.capstan.saga.engine;
 
 import io.capstan.client.net.CapstanException;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.saga.engine.rules.Attempt;
 import io.capstan.saga.engine.rules.AttemptOutcome;
 import io.capstan.saga.engine.rules.Progress;
 import io.capstan.saga.store.SagaPlan;
 import io.capstan.saga.store.SagaRecord;
+import io.capstan.saga.store.StoredForms;
 import io.capstan.saga.store.StoredSaga;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +26,9 @@ final class RunningSaga {
     /// It looks at the clock at least this often, because that can be set.
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
+    /// Plans and results are trees of small objects, several times the size of their encoding.
+    private static final long HEAP_PER_STORED_BYTE = 4;
+
     private final Runner runner;
     private final SagaPlan plan;
     private final int planBytes;
@@ -35,11 +40,13 @@ final class RunningSaga {
     // Guarded by this.
     private SortedMap<Integer, AttemptOutcome> ended = new TreeMap<>();
     private Runnable cancelTimer = () -> {};
+    private final MemoryAccount memory;
     private boolean hasTurn;
     private boolean needsTurn;
     private boolean isStopped;
 
-    RunningSaga(Runner runner, StoredSaga saga) {
+    RunningSaga(Runner runner, StoredSaga saga, MemoryAccount memory) {
+        this.memory = memory;
         this.runner = runner;
         plan = saga.plan();
         planBytes = plan.bytes();
@@ -64,6 +71,7 @@ final class RunningSaga {
 
     synchronized void stop() {
         isStopped = true;
+        memory.close();
         cancelTimer.run();
     }
 
@@ -108,9 +116,16 @@ final class RunningSaga {
         return taken;
     }
 
+    /// A saga that has begun must go on, so the budget cannot refuse this.
+    private void countMemory() {
+        long storedBytes = (long) planBytes + StoredForms.RECORD.encode(stored).length();
+        memory.take(HEAP_PER_STORED_BYTE * storedBytes - memory.heldBytes());
+    }
+
     private synchronized void endTurn(Optional<Duration> pause) {
         hasTurn = false;
         if (isStopped) return;
+        countMemory();
         if (needsTurn && unsaved == null) wake();
         else if (pause.isPresent())
             cancelTimer =

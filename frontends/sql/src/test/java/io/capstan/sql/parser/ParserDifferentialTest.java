@@ -71,7 +71,8 @@ class ParserDifferentialTest {
         assertAgreement(StatementCorpus.ofGrammar().stream());
     }
 
-    @Tag("deep") @Test
+    @Tag("deep")
+    @Test
     void theStatementsOfClientsHaveTheSameTree() {
         assertThat(StatementCorpus.ofClients())
                 .allSatisfy(sql -> assertThat(difference(sql)).isEmpty());

@@ -1,6 +1,5 @@
 package io.capstan.sql.parser;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -19,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The rules that the comparison with PostgreSQL's parser does not cover.
 class ParserTest {
-    @Tag("deep") @Test
+    @Tag("deep")
+    @Test
     void everyClientStatementParsesAndOnlyCreateFunctionIsRefused() {
         assertThat(StatementCorpus.ofClients()).hasSize(143);
         assertThat(refusedFeatures(StatementCorpus.ofClients())).isEmpty();

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +19,12 @@ import tools.jackson.core.json.JsonFactory;
 public final class StatementCorpus {
     private StatementCorpus() {}
 
-    /// What real clients sent, in order and without repetitions. They are no part of the repository, so
-/// the test is skipped unless `CLIENT_STATEMENTS` names their file.
-public static List<String> ofClients() {
-String name = System.getenv().getOrDefault("CLIENT_STATEMENTS", "");
-assumeTrue(!name.isEmpty(), "skipped: CLIENT_STATEMENTS is not set");
-Path file = Path.of(name);
+    /// What real clients sent, in order and without repetitions. They are no part of the
+    /// repository, so the test is skipped unless `CLIENT_STATEMENTS` names their file.
+    public static List<String> ofClients() {
+        String name = System.getenv().getOrDefault("CLIENT_STATEMENTS", "");
+        assumeTrue(!name.isEmpty(), "skipped: CLIENT_STATEMENTS is not set");
+        Path file = Path.of(name);
         List<String> statements = new ArrayList<>();
         try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), file)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {

@@ -1,6 +1,5 @@
 package io.capstan.sql.system;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sql.api.PreparedStatement;
@@ -11,6 +10,7 @@ import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs what real clients sent, in order, on one database.

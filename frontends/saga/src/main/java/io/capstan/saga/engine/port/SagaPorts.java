@@ -1,5 +1,6 @@
 package io.capstan.saga.engine.port;
 
+import io.capstan.core.memory.NodeMemory;
 import java.util.concurrent.Executor;
 
 /// All that the engine needs beside its client, which must be one that may do everything.
@@ -8,4 +9,15 @@ import java.util.concurrent.Executor;
 /// @param threads starts each task at once on a thread that may wait. The engine bounds their
 ///   number itself. It must not throw while the engine is open.
 public record SagaPorts(
-        String node, Executor threads, HttpCaller http, SqlSessions sql, Grants grants) {}
+        String node,
+        Executor threads,
+        HttpCaller http,
+        SqlSessions sql,
+        Grants grants,
+        NodeMemory memory) {
+    /// Without a limit on memory.
+    public SagaPorts(
+            String node, Executor threads, HttpCaller http, SqlSessions sql, Grants grants) {
+        this(node, threads, http, sql, grants, NodeMemory.UNLIMITED);
+    }
+}
