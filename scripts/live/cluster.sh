@@ -1,7 +1,8 @@
 # Sourced by the live tests: three real processes on ports that are free, killed for real.
 # Gives: work (a folder that goes at the end), servers (addresses), capstan (the command), and
 #   begin_cluster [OPTION...]    starts n1, n2, n3 with these options and waits until they serve
-#                                (founders=1: n1 alone; adjacent_ports=1: admin and SQL on the next two ports)
+#                                (founders=1: n1 alone; adjacent_ports=1: admin and SQL on the next two ports;
+#                                with_gateways='cql etcd': these ports too)
 #   start_node N | kill_node N... | pause_node N | resume_node N
 #   add_node N                   starts one more that joins
 #   use_certificates             makes all later nodes and commands secure; commands run as root
@@ -116,7 +117,14 @@ add_node() {
     start_node "$1"
 }
 
+# A node that is started again has the same ports for its gateways, where drivers look for them.
 launch_node() {
+    local options=(${options[@]+"${options[@]}"}) gateway slot=$((1000 + 10 * $1))
+    for gateway in ${with_gateways:-}; do
+        slot=$((slot + 1))
+        [ -n "${native[slot]:-}" ] || native[slot]=$(free_port)
+        options+=("--$gateway" "127.0.0.1:${native[slot]}")
+    done
     launch_node_at "$1" "127.0.0.1:${native[$1]}" "$servers"
 }
 
