@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the data folders that later programs must open (StoredFolderIT): one node of a release, with a row or
 # more of every kind, once ended by a signal and once killed, what its `kv export` says of each table, and, if it
-# has SQL, its answers to some queries.
+# has SQL or gateways, its answers to some queries.
 #   scripts/stored-folder.sh COMMIT FORMAT
 # Writes testing/acceptance/src/test/resources/stored/FORMAT. A folder that is there already stays: it is what was released.
 set -eu
@@ -15,7 +15,11 @@ put() { # TABLE KEY VALUE [OPTION...]
     "$capstan" kv put "$2" "$3" --table "$1" "${@:4}" --server "$servers" >/dev/null
 }
 
+has_gateways() { "$capstan" start --help | grep -q -e --cql; }
+gateways() { python3 -B "$root/scripts/live/gateways/stored.py" "$1" "$work/n1.out"; }
+
 founders=1
+! has_gateways || with_gateways='dynamodb cql etcd'
 begin_cluster
 create() { "$capstan" table create "$@" --replicas 1 --server "$servers" >/dev/null; }
 create orders
@@ -23,6 +27,13 @@ create clicks --replication quorum --conflict lww
 create exact --replication quorum --conflict lww --conditional on
 create baskets --replication quorum --conflict siblings
 tables='orders clicks exact baskets'
+if has_gateways; then
+    create by_paxos --replication paxos --shards 1
+    create by_primaries --replication multi_primary --conflict lww --shards 1
+    create copied --shards 1
+    tables+=' by_paxos by_primaries copied'
+    gateways write
+fi
 
 for i in $(seq 100); do printf 'key-%03d\tvalue of %d, ÄÖÜ "quoted"\n' "$i" "$i"; done >"$work/rows"
 for table in $tables; do
@@ -33,6 +44,8 @@ for table in $tables; do
     put $table key-101 "$(printf 'two\nlines')"
 done
 "$capstan" kv cas key-005 swapped --expect 'value of 5, ÄÖÜ "quoted"' --table orders --server "$servers" >/dev/null
+
+! has_gateways || "$capstan" table alter copied --replication paxos --server "$servers" </dev/null >/dev/null
 
 has_sql() { "$capstan" sql --help >/dev/null 2>&1; }
 sql() { "$capstan" sql "$(sql_url 1)" --csv "$@"; }
@@ -80,6 +93,7 @@ keep() { # NAME: the folder as it is, and the rows that it must give
     mkdir -p "$target/$1"
     (cd "$work" && zip -q -9 -r "$target/$1/n1.zip" n1 -x 'n1/log/reserve' 'n1/LOCK' 'n1/store/LOCK' 'n1/store/LOG*')
     cp "$work"/*.jsonl "$target/$1"
+    ! has_gateways || cp "$work/gateways.tsv" "$target/$1"
     ! has_sql || cp "$work"/{queries.sql,answers.csv,cluster-version} "$target/$1"
 }
 
@@ -88,6 +102,7 @@ export_rows() {
     for table in $tables; do
         "$capstan" kv export --format json --table $table --server "$servers" | LC_ALL=C sort >"$work/$table.jsonl"
     done
+    ! has_gateways || gateways read >"$work/gateways.tsv"
     has_sql || return 0
     sql -f "$work/queries.sql" >"$work/answers.csv"
     "$capstan" upgrade status --server "$servers" | sed -n 's/^version \([0-9]*\).*/\1/p' >"$work/cluster-version"

@@ -30,7 +30,8 @@ import java.util.Set;
 /// - `workload`: as in `sim --workload`; then `level` is the isolation level.
 /// - `reshard`: `on` to split and merge shards, as in `sim --reshard`.
 /// - `invariants`: `off` if a law that clients can observe must catch it, `on` if an invariant may.
-/// - `seed`: a seed that has caught it, and is tried first; `./capstan mutants --record` updates it (default: [#UNRECORDED]).
+/// - `seed`: a seed that has caught it, and is tried first; `./capstan mutants --record` updates it
+///   (default: [#UNRECORDED]).
 public record Mutant(
         String name,
         String rule,

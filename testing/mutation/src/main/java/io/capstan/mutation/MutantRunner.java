@@ -49,25 +49,39 @@ public final class MutantRunner {
                                 + ", which its header does not name: "
                                 + verdict.why());
             }
-            return unlessOriginalFails(mutant, new MutantResult.Caught(mutant.seed(), verdict.law(), List.of(1L), ""));
+            return unlessOriginalFails(
+                    mutant, new MutantResult.Caught(mutant.seed(), verdict.law(), List.of(1L), ""));
         } catch (InvalidMutant e) {
             return new MutantResult.Invalid(String.valueOf(e.getMessage()));
         }
     }
 
-    /// Finds a seed that catches it: the recorded one if its replay still passes, otherwise the first one
-    /// up to `toSeed` that catches the mutant.
+    /// Finds a seed that catches it: the recorded one if its replay still passes, otherwise the
+    /// first one up to `toSeed` that catches the mutant.
     public MutantResult findSeed(Mutant mutant, long toSeed) {
         if (replay(mutant) instanceof MutantResult.Caught caught) return caught;
-MutantResult found = search(mutant, 1, toSeed, 1);
-try {
-return found instanceof MutantResult.Caught caught ? unlessOriginalFails(mutant, caught) : found;
-} catch (InvalidMutant e) { return new MutantResult.Invalid(String.valueOf(e.getMessage())); }
-}
+        MutantResult found = search(mutant, 1, toSeed, 1);
+        try {
+            return found instanceof MutantResult.Caught caught
+                    ? unlessOriginalFails(mutant, caught)
+                    : found;
+        } catch (InvalidMutant e) {
+            return new MutantResult.Invalid(String.valueOf(e.getMessage()));
+        }
+    }
 
-private MutantResult unlessOriginalFails(Mutant mutant, MutantResult.Caught caught) throws InvalidMutant {
-Verdict original = SimulatorProbe.load(capstan, probe).run(mutant, caught.seed(), caught.seed());
-return original.caughtAt().isEmpty() ? caught : new MutantResult.Invalid("the original code fails seed " + caught.seed() + " too, by " + original.law() + "; fix that first");
+    private MutantResult unlessOriginalFails(Mutant mutant, MutantResult.Caught caught)
+            throws InvalidMutant {
+        Verdict original =
+                SimulatorProbe.load(capstan, probe).run(mutant, caught.seed(), caught.seed());
+        return original.caughtAt().isEmpty()
+                ? caught
+                : new MutantResult.Invalid(
+                        "the original code fails seed "
+                                + caught.seed()
+                                + " too, by "
+                                + original.law()
+                                + "; fix that first");
     }
 
     /// Runs seeds `fromSeed` to `toSeed`, continuing after each catch until there are `enough` for

@@ -164,19 +164,23 @@ class QuorumPropertiesTest {
         return new GridQuorum(columns);
     }
 
-@Test
-void aJointQuorumNeedsMoreThanHalfOfEachOfItsHalves() {
-for (int last = 1; last <= 6; last++)
-for (int first = 1; first <= 6; first++) {
-MajorityQuorum one = majority(1, last);
-MajorityQuorum other = majority(first, 6);
-Quorum joint = new JointQuorum(one, other);
+    @Test
+    void aJointQuorumNeedsMoreThanHalfOfEachOfItsHalves() {
+        for (int last = 1; last <= 6; last++)
+            for (int first = 1; first <= 6; first++) {
+                MajorityQuorum one = majority(1, last);
+                MajorityQuorum other = majority(first, 6);
+                Quorum joint = new JointQuorum(one, other);
 
-assertThat(deciding(joint, joint::voteResult)).isEqualTo(subsets(joint).stream().filter(yes -> isMostOf(one, yes) && isMostOf(other, yes)).toList());
-}
-}
+                assertThat(deciding(joint, joint::voteResult))
+                        .isEqualTo(
+                                subsets(joint).stream()
+                                        .filter(yes -> isMostOf(one, yes) && isMostOf(other, yes))
+                                        .toList());
+            }
+    }
 
-private static boolean isMostOf(Quorum half, Set<ReplicaId> yes) {
-return 2 * half.members().stream().filter(yes::contains).count() > half.members().size();
-}
+    private static boolean isMostOf(Quorum half, Set<ReplicaId> yes) {
+        return 2 * half.members().stream().filter(yes::contains).count() > half.members().size();
+    }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class CodecPropertiesTest {
     private static final int ROUNDS = Integer.getInteger("capstan.rounds", 1);
-private static final int VALUES_PER_KIND = 40 * ROUNDS;
+    private static final int VALUES_PER_KIND = 40 * ROUNDS;
     private static final int MUTATIONS_PER_KIND = 300 * ROUNDS;
 
     static List<CodecCase<?>> families() {
@@ -44,7 +44,9 @@ private static final int VALUES_PER_KIND = 40 * ROUNDS;
     <T> void aValueCutShortIsMalformed(CodecCase<T> family) {
         forValues(
                 family,
-                4 * ROUNDS, (random, value) -> { Bytes whole = family.codec().encode(value);
+                4 * ROUNDS,
+                (random, value) -> {
+                    Bytes whole = family.codec().encode(value);
                     for (int length = 0; length < whole.length(); length++) {
                         Bytes part = whole.slice(0, length);
                         assertThatThrownBy(() -> family.codec().decode(part))
@@ -92,7 +94,8 @@ private static final int VALUES_PER_KIND = 40 * ROUNDS;
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         forValues(
                 family,
-                20 * ROUNDS, (random, value) -> {
+                20 * ROUNDS,
+                (random, value) -> {
                     Bytes altered = ByteCorruptor.corrupt(family.codec().encode(value), random);
                     tryToDecode(family, altered);
                     long before = threads.getCurrentThreadAllocatedBytes();

@@ -44,7 +44,6 @@ import java.util.TreeMap;
 public final class MessageDispatcher implements IncomingFrames.Receiver {
     private record ReceivedMessage(Frame.Header header, Envelope envelope, boolean repeated) {}
 
-    
     private final Replicas replicas;
     private final NodeActors actors;
     private final RequestDispatcher requests;
@@ -72,7 +71,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             ClusterVersionTracker versions,
             SystemGroupLookup lookup) {
         this.lookup = lookup;
-        
+
         this.replicas = replicas;
         this.actors = actors;
         this.requests = requests;

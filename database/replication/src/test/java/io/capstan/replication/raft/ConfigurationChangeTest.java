@@ -1,77 +1,85 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.random.Randomness;
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.Configuration;
 import io.capstan.replication.log.ConfigurationChange;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// `v4` makes replica 4 a voter, `l4` a learner, and `r4` removes it.
 final class ConfigurationChangeTest {
-@Test
-void everyChangeEndsWithTheRolesThatWereAskedForAndKeepsMajoritiesOverlapping() {
-Randomness random = new Randomness(1);
-Configuration now = Configuration.ofVoters(TestGroup.ids(1, 3));
-for (int round = 0; round < 2_000; round++) {
-List<String> words = Stream.generate(() -> random.pick(List.of("v", "l", "r")) + (1 + random.below(5))).limit(1L + random.below(4)).toList();
-now = change(now, steps(String.join(" ", words)));
-}
-}
+    @Test
+    void everyChangeEndsWithTheRolesThatWereAskedForAndKeepsMajoritiesOverlapping() {
+        Randomness random = new Randomness(1);
+        Configuration now = Configuration.ofVoters(TestGroup.ids(1, 3));
+        for (int round = 0; round < 2_000; round++) {
+            List<String> words =
+                    Stream.generate(() ->
+                                    random.pick(List.of("v", "l", "r")) + (1 + random.below(5)))
+                            .limit(1L + random.below(4))
+                            .toList();
+            now = change(now, steps(String.join(" ", words)));
+        }
+    }
 
-private static Configuration change(Configuration before, List<ConfigurationChange.Step> steps) {
-Configuration wanted = applied(before, steps);
-ConfigurationChange.Transition first = ConfigurationChange.simpleOrJoint(before, steps);
-if (wanted.voters().isEmpty()) {
-assertThat(first).isInstanceOf(ConfigurationChange.Transition.Impossible.class);
-return before;
-}
-Configuration next = reached(first);
-long changedVoters = TestGroup.ids(1, 5).stream().filter(id -> before.voters().contains(id) != wanted.voters().contains(id)).count();
-assertThat(next.outgoing()).isEqualTo(changedVoters > 1 ? before.voters() : Set.of());
-assertThat(next.learners()).noneMatch(next.outgoing()::contains);
-assertThat(next.isJoint() ? reached(ConfigurationChange.leaveJoint(next)) : next).isEqualTo(wanted);
-return wanted;
-}
+    private static Configuration change(
+            Configuration before, List<ConfigurationChange.Step> steps) {
+        Configuration wanted = applied(before, steps);
+        ConfigurationChange.Transition first = ConfigurationChange.simpleOrJoint(before, steps);
+        if (wanted.voters().isEmpty()) {
+            assertThat(first).isInstanceOf(ConfigurationChange.Transition.Impossible.class);
+            return before;
+        }
+        Configuration next = reached(first);
+        long changedVoters =
+                TestGroup.ids(1, 5).stream()
+                        .filter(id -> before.voters().contains(id) != wanted.voters().contains(id))
+                        .count();
+        assertThat(next.outgoing()).isEqualTo(changedVoters > 1 ? before.voters() : Set.of());
+        assertThat(next.learners()).noneMatch(next.outgoing()::contains);
+        assertThat(next.isJoint() ? reached(ConfigurationChange.leaveJoint(next)) : next)
+                .isEqualTo(wanted);
+        return wanted;
+    }
 
-private static Configuration applied(Configuration before, List<ConfigurationChange.Step> steps) {
-var voters = new TreeSet<>(before.voters());
-var learners = new TreeSet<>(before.learners());
-for (ConfigurationChange.Step step : steps) {
-voters.remove(step.replica());
-learners.remove(step.replica());
-if (step instanceof ConfigurationChange.Step.AddVoter) voters.add(step.replica());
-if (step instanceof ConfigurationChange.Step.AddLearner) learners.add(step.replica());
-}
-return new Configuration(voters, new TreeSet<>(), learners, new TreeSet<>());
-}
+    private static Configuration applied(
+            Configuration before, List<ConfigurationChange.Step> steps) {
+        var voters = new TreeSet<>(before.voters());
+        var learners = new TreeSet<>(before.learners());
+        for (ConfigurationChange.Step step : steps) {
+            voters.remove(step.replica());
+            learners.remove(step.replica());
+            if (step instanceof ConfigurationChange.Step.AddVoter) voters.add(step.replica());
+            if (step instanceof ConfigurationChange.Step.AddLearner) learners.add(step.replica());
+        }
+        return new Configuration(voters, new TreeSet<>(), learners, new TreeSet<>());
+    }
 
-private static Configuration reached(ConfigurationChange.Transition transition) {
-return ((ConfigurationChange.Transition.Next) transition).configuration();
-}
+    private static Configuration reached(ConfigurationChange.Transition transition) {
+        return ((ConfigurationChange.Transition.Next) transition).configuration();
+    }
 
-@Test
-void aJointConfigurationCanOnlyBeLeftAndNoOtherCan() {
-Configuration three = Configuration.ofVoters(TestGroup.ids(1, 3));
-Configuration joint = reached(ConfigurationChange.enterJoint(three, steps("v4 l1")));
+    @Test
+    void aJointConfigurationCanOnlyBeLeftAndNoOtherCan() {
+        Configuration three = Configuration.ofVoters(TestGroup.ids(1, 3));
+        Configuration joint = reached(ConfigurationChange.enterJoint(three, steps("v4 l1")));
 
-assertThat(List.of(ConfigurationChange.simple(joint, steps("l5")), ConfigurationChange.enterJoint(joint, steps("v5")), ConfigurationChange.leaveJoint(three)))
-.hasOnlyElementsOfType(ConfigurationChange.Transition.Impossible.class);
-}
+        assertThat(
+                        List.of(
+                                ConfigurationChange.simple(joint, steps("l5")),
+                                ConfigurationChange.enterJoint(joint, steps("v5")),
+                                ConfigurationChange.leaveJoint(three)))
+                .hasOnlyElementsOfType(ConfigurationChange.Transition.Impossible.class);
+    }
 
     @Test
     void aSimpleChangeIsTakenWhereItIsSafe() {
@@ -84,8 +92,6 @@ assertThat(List.of(ConfigurationChange.simple(joint, steps("l5")), Configuration
                 .isEqualTo("removed all voters");
     }
 
-    
-
     private static List<ConfigurationChange.Step> steps(String text) {
         List<ConfigurationChange.Step> steps = new ArrayList<>();
         for (String word : List.of(text.split(" ", -1))) {
@@ -94,7 +100,7 @@ assertThat(List.of(ConfigurationChange.simple(joint, steps("l5")), Configuration
                 case 'v' -> steps.add(new ConfigurationChange.Step.AddVoter(replica));
                 case 'l' -> steps.add(new ConfigurationChange.Step.AddLearner(replica));
                 case 'r' -> steps.add(new ConfigurationChange.Step.Remove(replica));
-                
+
                 default -> throw new AssertionError(word);
             }
         }

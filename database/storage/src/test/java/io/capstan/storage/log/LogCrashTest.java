@@ -78,7 +78,8 @@ final class LogCrashTest {
 
     @Test
     void manyCrashesLoseNothingDurableAndInventNothing() {
-        for (int seed = 0; seed < 20 * Integer.getInteger("capstan.rounds", 1); seed++) runWithRestarts(new Randomness(seed));
+        for (int seed = 0; seed < 20 * Integer.getInteger("capstan.rounds", 1); seed++)
+            runWithRestarts(new Randomness(seed));
     }
 
     private void runWithRestarts(Randomness random) {

@@ -9,14 +9,18 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.node.host.HostOptions;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
+import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
+import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
+import io.capstan.serving.cluster.GatewayKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -28,6 +32,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -85,6 +91,7 @@ class StoredFolderIT {
     private static void compareAnswers(Path stored, NodeRunner node) throws IOException {
         Path queries = stored.resolve("queries.sql");
         if (!Files.exists(queries)) return;
+        StoredGatewayAnswers.compare(stored, node.gatewayAddresses());
         String url = "postgresql://capstan@" + Addresses.print(node.sqlAddress()) + "/capstan";
         assertThat(output("sql", url, "--csv", "-f", queries.toString()))
                 .isEqualTo(Files.readString(stored.resolve("answers.csv")));
@@ -111,7 +118,7 @@ class StoredFolderIT {
         try (Stream<Path> files = Files.list(stored)) {
             tables = files.filter(file -> file.toString().endsWith(".jsonl")).toList();
         }
-        assertThat(tables).hasSize(4);
+        assertThat(tables).hasSize(Files.exists(stored.resolve(StoredGatewayAnswers.FILE)) ? 7 : 4);
         for (Path rows : tables) {
             String table = rows.getFileName().toString().replace(".jsonl", "");
             assertThat(exported(table, port))
@@ -136,17 +143,25 @@ class StoredFolderIT {
     }
 
     private NodeSettings settings(int port) {
+        SortedMap<GatewayKind, InetSocketAddress> gateways = new TreeMap<>();
+        for (GatewayKind kind : GatewayKind.values())
+            gateways.put(kind, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return new NodeSettings(
                 HostOptions.named("n1", "127.0.0.1:" + port),
                 new BootstrapSource.JoinList(List.of()),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), LocalPorts.adminOf(port)),
+                PostgresSettings.onLoopback(0),
+                GatewaySettings.onLoopback(gateways),
                 folder.resolve("n1"),
                 false,
                 EventLoops.DEFAULT,
                 LogFormat.AUTO,
                 Optional.empty(),
-                Map.of());
+                Map.of(),
+                AllowedHosts.NONE,
+                32 << 20,
+                256 << 20);
     }
 
     private void unpack(Path zip) throws IOException {

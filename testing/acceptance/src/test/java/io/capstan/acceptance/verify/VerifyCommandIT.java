@@ -81,7 +81,9 @@ class VerifyCommandIT {
 
     /// A paused leader has often committed writes that it has not acknowledged yet, and clients
     /// retry those. This is random, so it may take up to three runs.
-    @Tag("deep") @Test void aMutantThatAppliesRetriesTwiceIsCaught() {
+    @Tag("deep")
+    @Test
+    void aMutantThatAppliesRetriesTwiceIsCaught() {
         boolean noticed = false;
         for (int seed = 3; seed < 7 && !noticed; seed++) {
             int code =
