@@ -91,12 +91,16 @@ class DerivedRowsTest {
     void aFullDiskTakesTheDeletionOfItemsAndTables() {
         dynamo.create("items", "", STREAM + ONE_SLOT);
         dynamo.put("items", "a", 1, "");
+        dynamo.put("items", "a", 2, "");
         dynamo.cluster.world().node(1).devices().disk().fill();
         dynamo.send("UpdateItem", "{" + KEY + ",'UpdateExpression':'SET v = s'}");
         assertThat(dynamo.error("UpdateItem", "{" + KEY + ",'UpdateExpression':'SET w = s'}"))
                 .contains("CAP-1106");
 
         dynamo.call("DeleteItem", "{" + KEY + "}");
+        dynamo.call(
+                "TransactWriteItems",
+                "{'TransactItems':[{'Delete':{" + KEY.replace('1', '2') + "}}]}");
         dynamo.call("DeleteTable", "{'TableName':'items'}");
         dynamo.cluster.runUntil(
                 () -> dynamo.cluster.gateways().node(1).view().table("dynamodb.items").isEmpty());

@@ -9,6 +9,7 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
@@ -121,6 +122,24 @@ class BackupFormatTest {
                         "partitioning",
                         "13706c6163656d656e743d726567696f6e3d6575010000010461636d6500010000000000000005026e31",
                         "partitioning\5range");
+    }
+
+    @Test
+    void formatTwoKeepsItsBytes() {
+        var table =
+                new SavedTable("t", Map.of(), 0, List.of())
+                        .withNeeds(new TableNeeds(Optional.of(DeclaredReplicas.of(5)), 14));
+        var manifest =
+                new Manifest(
+                        "i",
+                        HybridTime.ZERO,
+                        List.of(table),
+                        List.of(new Gap("u", true, "x")),
+                        Map.of("k", "v"));
+        byte[] bytes = ManifestFile.encode(manifest);
+        assertThat(HexFormat.of().formatHex(bytes, 15, bytes.length - Sha256.BYTES))
+                .isEqualTo("020169000000000000000001017400000001350e01017501017801016b0176");
+        assertThat(ManifestFile.decode("m", bytes)).isEqualTo(manifest);
     }
 
     @Test

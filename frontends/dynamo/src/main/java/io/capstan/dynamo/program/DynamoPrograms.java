@@ -21,7 +21,7 @@ public final class DynamoPrograms {
 
     public static ShardPrograms register(ShardPrograms programs) {
         return programs.with(WRITE, SlotCall.program(WriteProgram::write, WriteProgram::deletes))
-                .with(NUMBER_PENDING, SlotCall.program(WriteProgram::numberPending))
+                .with(NUMBER_PENDING, SlotCall.program(WriteProgram::numberPending, _ -> true))
                 .with(
                         NUMBER_SOME_PENDING,
                         SlotCall.program((slot, _, _) -> WriteProgram.numberWithinLimit(slot)))

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.program.Partitions;
 import io.capstan.core.request.Expiry;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
 import io.capstan.dynamo.program.ItemChange;
@@ -166,11 +167,13 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
                             && !run.ending().isCanceled())
                         transaction.write(
                                 tokens,
-                                new Mutation.Put(
-                                        token.key(),
-                                        token.digest(),
-                                        Bytes.EMPTY,
-                                        new Expiry.After(TOKEN_LIFE)));
+                                accompanying(
+                                        parts,
+                                        new Mutation.Put(
+                                                token.key(),
+                                                token.digest(),
+                                                Bytes.EMPTY,
+                                                new Expiry.After(TOKEN_LIFE))));
                     return run;
                 });
     }
@@ -230,10 +233,21 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
         changes.forEach((part, change) -> {
             change.mutations().forEach(write -> transaction.write(part.table().entry(), write));
             if (!change.rules().hasDerivedRows()) return;
-            transaction.write(part.table().entry(), change.pendingRow());
+            transaction.write(
+                    part.table().entry(), accompanying(changes.keySet(), change.pendingRow()));
             pending.add(part);
         });
         return pending;
+    }
+
+    /// A full disk takes the rows that go with nothing but deletions.
+    private static Mutation accompanying(Collection<Part> parts, Mutation write) {
+        boolean onlyDeletes =
+                parts.stream()
+                        .map(part -> part.write().kind())
+                        .allMatch(kind ->
+                                kind == ItemWrite.Kind.DELETE || kind == ItemWrite.Kind.CHECK);
+        return onlyDeletes && write instanceof Mutation.Put put ? FreeingPuts.declare(put) : write;
     }
 
     /// The transaction has committed, so nothing may fail here. The sweeper does what is left.
