@@ -7,11 +7,13 @@ import io.capstan.dynamo.api.Backend;
 import io.capstan.dynamo.api.Call;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Deferred;
+import io.capstan.dynamo.store.RequestMemory;
 import io.capstan.dynamo.store.Sweeper;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.http.SignatureV4;
@@ -29,6 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -150,10 +153,14 @@ public final class DynamoGateway implements Gateway.OverHttp {
             return;
         }
         long startNanos = node.loop().monotonicNanos();
+        var memory = new RequestMemory(node.memory().openAccount());
         Deferred<Input> input =
-                body.length() <= LOOP_BYTES
-                        ? Deferred.from(() -> Deferred.of(parse(operation, body)))
-                        : Deferred.offload(node.loop(), () -> parse(operation, body));
+                Deferred.from(() -> {
+                    memory.holdRequest(body);
+                    return body.length() <= LOOP_BYTES
+                            ? Deferred.of(parse(operation, body))
+                            : Deferred.offload(node.loop(), () -> parse(operation, body));
+                });
         input.then(parsed ->
                         operation
                                 .body()
@@ -164,14 +171,15 @@ public final class DynamoGateway implements Gateway.OverHttp {
                                                 exchange.client(),
                                                 host(exchange),
                                                 region(exchange),
-                                                parsed)))
+                                                parsed,
+                                                memory)))
                 .whenDone(
                         answer -> {
                             node.count(
                                     operation.name(),
                                     GatewayNode.Ending.DONE,
                                     node.loop().monotonicNanos() - startNanos);
-                            respond(exchange, 200, answer);
+                            respond(exchange, 200, answer, memory.account()::close);
                         },
                         failure -> {
                             ApiException error = errorOf(failure);
@@ -179,7 +187,11 @@ public final class DynamoGateway implements Gateway.OverHttp {
                                     operation.name(),
                                     ending(error.type()),
                                     node.loop().monotonicNanos() - startNanos);
-                            respond(exchange, error.type().status(), error.body());
+                            respond(
+                                    exchange,
+                                    error.type().status(),
+                                    error.body(),
+                                    memory.account()::close);
                         });
     }
 
@@ -197,6 +209,8 @@ public final class DynamoGateway implements Gateway.OverHttp {
 
     private ApiException errorOf(RuntimeException failure) {
         if (failure instanceof ApiException error) return error;
+        if (failure instanceof NodeBusy)
+            return new ApiException(ErrorType.THROTTLING, "The node is busy; retry later");
         if (failure instanceof MalformedDataException)
             return new ApiException(
                     ErrorType.INTERNAL,
@@ -229,13 +243,29 @@ public final class DynamoGateway implements Gateway.OverHttp {
     }
 
     private void respond(HttpExchange exchange, int status, Json answer) {
-        if (bytesLeft(answer, LOOP_BYTES) >= 0) send(exchange, status, JsonText.print(answer));
+        respond(exchange, status, answer, () -> {});
+    }
+
+    /// The request may have written, so a busy node prints its answer on the loop.
+    private void respond(HttpExchange exchange, int status, Json answer, Runnable printed) {
+        Consumer<Bytes> send =
+                body -> {
+                    printed.run();
+                    send(exchange, status, body);
+                };
+        Consumer<RuntimeException> fail =
+                defect -> respond(exchange, 500, errorOf(defect).body(), printed);
+        Runnable onLoop = () -> Deferred.of(answer).map(JsonText::print).whenDone(send, fail);
+        if (bytesLeft(answer, LOOP_BYTES) >= 0) onLoop.run();
         else
             node.loop()
                     .offload(
                             () -> JsonText.print(answer),
-                            body -> send(exchange, status, body),
-                            defect -> respond(exchange, 500, errorOf(defect).body()));
+                            send,
+                            failure -> {
+                                if (failure instanceof NodeBusy) onLoop.run();
+                                else fail.accept(failure);
+                            });
     }
 
     /// About what is left of `bytes` after the text of this value. It stops once that is negative.

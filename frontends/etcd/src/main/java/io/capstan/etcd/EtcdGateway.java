@@ -7,7 +7,6 @@ import io.capstan.etcd.auth.Tokens;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.call.Method;
-import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
@@ -42,6 +41,11 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
     /// Streams that require a leader end after so many checks in a row have found none.
     private static final int CHECKS_WITHOUT_LEADER = 3;
+
+    /// A longer request is charged, with its copies on the way into the log.
+    private static final int FREE_REQUEST_BYTES = 4 << 10;
+
+    private static final long REQUEST_COPIES = 3;
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final List<String> WITHOUT_LOGIN = List.of("Authenticate", "MemberList");
@@ -108,12 +112,20 @@ public final class EtcdGateway implements Gateway.OverHttp {
     }
 
     private void checkLeader() {
-        checksWithoutLeader =
-                keyspace.leader().isPresent() || !isChecking ? 0 : checksWithoutLeader + 1;
-        if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER)
-            endLasting(Call::requiresLeader, EtcdError.NO_LEADER.status());
         isChecking = !lasting.isEmpty();
-        if (isChecking) node.loop().schedule(CHECK_INTERVAL, this::checkLeader);
+        if (!isChecking) {
+            checksWithoutLeader = 0;
+            return;
+        }
+        keyspace.checkLeader(hasLeader -> {
+            checksWithoutLeader = hasLeader ? 0 : checksWithoutLeader + 1;
+            // A lock's waiter stays: without a leader, it could not take its key out of the queue.
+            if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER)
+                endLasting(
+                        call -> call.requiresLeader() && call.isStream(),
+                        EtcdError.NO_LEADER.status());
+            node.loop().schedule(hasLeader ? CHECK_INTERVAL : Duration.ZERO, this::checkLeader);
+        });
     }
 
     private void endLasting(Predicate<Call> chosen, Status status) {
@@ -136,9 +148,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
         void begin() {
             if (WITHOUT_LOGIN.contains(method.name())) open();
             else tokens.identify(call, this::awaitKeyspace, this::refuse);
-            call.read(
-                    message -> pass(to -> to.request(decode(message), message)),
-                    () -> pass(Method.Receiver::end));
+            call.read(this::received, () -> pass(Method.Receiver::end));
         }
 
         /// Clients expect the refusal of a watch inside its stream, and log in again only then.
@@ -150,7 +160,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         private void awaitKeyspace() {
             if (keyspace.exists()) {
-                if (call.requiresLeader() && keyspace.leader().isEmpty()) awaitLeader();
+                if (call.requiresLeader()) keyspace.checkLeader(this::openIf);
                 else open();
                 return;
             }
@@ -160,20 +170,17 @@ public final class EtcdGateway implements Gateway.OverHttp {
             });
         }
 
-        /// A node that has just started may only not have heard of the leader yet.
-        private void awaitLeader() {
-            Runnable cancel =
-                    node.loop()
-                            .schedule(
-                                    CHECK_INTERVAL, () -> call.close(EtcdError.NO_LEADER.status()));
-            keyspace.run(
-                    call,
-                    Step.SUMMARY,
-                    Bytes.EMPTY,
-                    call.then(_ -> {
-                        cancel.run();
-                        open();
-                    }));
+        private void openIf(boolean hasLeader) {
+            if (hasLeader) open();
+            else call.close(EtcdError.NO_LEADER.status());
+        }
+
+        /// A stream is slowed down instead, and its requests do not stay.
+        private void received(Bytes message) {
+            boolean isFree = call.isStream() || message.length() <= FREE_REQUEST_BYTES;
+            if (isFree || call.memory().tryTake(REQUEST_COPIES * message.length()))
+                pass(to -> to.request(decode(message), message));
+            else call.close(EtcdError.NO_MEMORY.status());
         }
 
         private void open() {
@@ -182,8 +189,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         private void open(Supplier<Method.Receiver<Q>> opened) {
             call.attempt(() -> {
-                if (method.shape() != Method.Shape.UNARY || WAITING.contains(method.name()))
-                    keep(call);
+                if (call.isStream() || WAITING.contains(method.name())) keep(call);
                 receiver = opened.get();
             });
             early.forEach(Runnable::run);

@@ -12,6 +12,7 @@ import io.capstan.server.security.NodeSecurity;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.access.InsecureClient;
 import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.cluster.GatewayLoop;
 import io.capstan.serving.http.HttpExchange;
@@ -32,6 +33,7 @@ final class GatewayPort implements ClientProtocol {
     private final GatewayLoop loop;
     private final Optional<NodeSecurity> security;
     private final Duration patience;
+    private final Backpressure backpressure;
     private final Supplier<Optional<String>> notReady;
     private @Nullable Gateway gateway;
 
@@ -40,11 +42,13 @@ final class GatewayPort implements ClientProtocol {
             GatewayLoop loop,
             Optional<NodeSecurity> security,
             Duration patience,
+            Backpressure backpressure,
             Supplier<Optional<String>> notReady) {
         this.kind = kind;
         this.loop = loop;
         this.security = security;
         this.patience = patience;
+        this.backpressure = backpressure;
         this.notReady = notReady;
     }
 
@@ -92,7 +96,13 @@ final class GatewayPort implements ClientProtocol {
         Visit visit = new Visit(socket, connections);
         if (kind != GatewayKind.CQL)
             return new HttpSession(
-                    new HttpContext(socket, visit.client, visit::handle, patience, visit::report));
+                    new HttpContext(
+                            socket,
+                            visit.client,
+                            visit::handle,
+                            patience,
+                            backpressure,
+                            visit::report));
         socket.setDeadline(FIRST_BYTES_TIMEOUT_MILLIS);
         return visit;
     }

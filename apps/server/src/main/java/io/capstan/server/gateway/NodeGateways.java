@@ -65,7 +65,12 @@ public final class NodeGateways implements AutoCloseable {
                 .forEach((kind, at) -> {
                     var port =
                             new GatewayPort(
-                                    kind, loop, security, settings.writeTimeout(), shared::refusal);
+                                    kind,
+                                    loop,
+                                    security,
+                                    settings.writeTimeout(),
+                                    shared.backpressure(),
+                                    shared::refusal);
                     Listener listener =
                             Listener.open(
                                     settings.listener(at).within(host.memory()),

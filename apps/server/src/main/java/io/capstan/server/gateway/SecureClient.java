@@ -6,6 +6,7 @@ import io.capstan.server.security.Caller;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
 import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.User;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -56,13 +57,20 @@ final class SecureClient implements RemoteClient {
 
     @Override
     public void logIn(
-            String name, String password, Consumer<User> accepted, Consumer<String> refused) {
+            String name,
+            String password,
+            Consumer<User> accepted,
+            Consumer<String> refused,
+            Runnable busy) {
         Peer peer = peer();
         port.loop()
                 .offload(
                         () -> logins.byPassword(peer, name, password),
                         caller -> accepted.accept(proved(caller)),
-                        failure -> refused.accept(String.valueOf(failure.getMessage())));
+                        failure -> {
+                            if (failure instanceof NodeBusy) busy.run();
+                            else refused.accept(String.valueOf(failure.getMessage()));
+                        });
     }
 
     private User proved(Caller caller) {

@@ -25,6 +25,7 @@ import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.node.PortAccess;
 import io.capstan.serving.node.SessionPool;
 import io.capstan.serving.session.User;
@@ -97,11 +98,15 @@ record SecureUsers(
 
     /// A password that cannot be used gets an invalid verifier, which the change then refuses.
     @Override
-    public void verifierOf(String password, Consumer<PasswordVerifier> then) {
+    public void verifierOf(String password, Consumer<PasswordVerifier> then, Runnable busy) {
         loop.offload(
                 () -> Passwords.verifier(password),
                 then,
-                _ -> then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)));
+                failure -> {
+                    if (failure instanceof NodeBusy) busy.run();
+                    else
+                        then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                });
     }
 
     @Override

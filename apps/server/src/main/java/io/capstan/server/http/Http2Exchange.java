@@ -3,15 +3,20 @@ package io.capstan.server.http;
 import io.capstan.core.Bytes;
 import io.capstan.serving.http.Header;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An exchange on a stream of HTTP/2, with its two windows. What the client's windows do not take
 /// yet waits here, and is charged to the connection.
 final class Http2Exchange extends ServedExchange {
+    /// So much may wait without credit. The answer to a write is then never lost for lack of it.
+    private static final int FREE_WAITING_BYTES = 1 << 10;
+
     final int id;
 
     /// The credit for the stream itself.
@@ -23,8 +28,13 @@ final class Http2Exchange extends ServedExchange {
     private final Http2Session session;
     private final HttpContext context;
     private final ArrayDeque<Bytes> waiting = new ArrayDeque<>(1);
+
+    /// The body so far, while the session delays the call.
+    private @Nullable ByteBuf delayedBody;
+
     private @Nullable List<Header> trailers;
     private int waitingBytes;
+    private int chargedBytes;
     private long progressNanos;
     private int unacknowledgedBytes;
     private boolean isClosed;
@@ -49,7 +59,31 @@ final class Http2Exchange extends ServedExchange {
         if (isRequestComplete) reset(Http2Error.STREAM_CLOSED);
         else if (unacknowledgedBytes > Http2Session.STREAM_WINDOW_BYTES)
             reset(Http2Error.FLOW_CONTROL_ERROR);
+        else if (delayedBody != null) keep(delayedBody, part, isLast);
         else received(part, isLast);
+        acknowledge();
+    }
+
+    void delay() {
+        delayedBody = Unpooled.buffer(0);
+        isPaused = true;
+    }
+
+    private void keep(ByteBuf body, ByteBuf part, boolean isLast) {
+        isRequestComplete = isLast;
+        if (reserve(part.readableBytes())) body.writeBytes(part);
+        else reset(Http2Error.REFUSED_STREAM);
+    }
+
+    /// Hands the call to the gateway, with what has arrived of its body.
+    void serve() {
+        ByteBuf body = Objects.requireNonNullElse(delayedBody, Unpooled.EMPTY_BUFFER);
+        delayedBody = null;
+        isPaused = false;
+        if (body.isReadable()) release(body.readableBytes());
+        begin();
+        received(body, isRequestComplete);
+        body.release();
         acknowledge();
     }
 
@@ -71,10 +105,8 @@ final class Http2Exchange extends ServedExchange {
         return holdsIncompleteRequest() || !waiting.isEmpty();
     }
 
-    @Override
-    boolean isOverdue(long nowNanos) {
-        return super.isOverdue(nowNanos)
-                || (!waiting.isEmpty() && nowNanos - progressNanos > context.patience().toNanos());
+    boolean isAnswerStalled(long nowNanos) {
+        return !waiting.isEmpty() && nowNanos - progressNanos > context.patience().toNanos();
     }
 
     @Override
@@ -106,6 +138,7 @@ final class Http2Exchange extends ServedExchange {
 
     @Override
     public void start(int status, List<Header> headers) {
+        session.answering(this);
         if (!isOver) session.output().headers(id, status, headers, false);
     }
 
@@ -114,14 +147,27 @@ final class Http2Exchange extends ServedExchange {
         if (isOver) return;
         Bytes rest = waiting.isEmpty() ? send(part) : part;
         if (rest.isEmpty()) return;
-        if (!session.hold(rest.length())) {
-            reset(Http2Error.ENHANCE_YOUR_CALM);
+        if (!setWaitingBytes(waitingBytes + rest.length())) {
+            // The call may have written, and any other code would tell the client that it has not.
+            reset(Http2Error.INTERNAL_ERROR);
             return;
         }
         if (waiting.isEmpty()) progressNanos = System.nanoTime();
         waiting.add(rest);
-        waitingBytes += rest.length();
         session.blocked(this);
+        session.watch();
+    }
+
+    /// False, without effect, if there is no credit for more.
+    private boolean setWaitingBytes(int bytes) {
+        int needed = Math.max(0, bytes - FREE_WAITING_BYTES);
+        if (needed > chargedBytes && !context.connection().reserve(needed - chargedBytes))
+            return false;
+        if (needed < chargedBytes) context.connection().release(chargedBytes - needed);
+        session.heldBytes += bytes - waitingBytes;
+        chargedBytes = needed;
+        waitingBytes = bytes;
+        return true;
     }
 
     /// Returns what the windows do not take.
@@ -147,8 +193,7 @@ final class Http2Exchange extends ServedExchange {
             Bytes part = waiting.remove();
             Bytes rest = send(part);
             if (!rest.isEmpty()) waiting.addFirst(rest);
-            waitingBytes -= part.length() - rest.length();
-            session.unhold(part.length() - rest.length());
+            setWaitingBytes(waitingBytes - part.length() + rest.length());
             progressNanos = System.nanoTime();
         }
         if (waiting.isEmpty() && trailers != null && !isClosed) sendEnd(trailers);
@@ -197,7 +242,7 @@ final class Http2Exchange extends ServedExchange {
         if (isClosed) return;
         isClosed = true;
         waiting.clear();
-        session.unhold(waitingBytes);
+        setWaitingBytes(0);
         session.closed(this);
         aborted();
     }

@@ -22,9 +22,11 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
 
     private static final int STREAM_BYTES = 2 << 10;
 
-    /// With more bytes of answers waiting for the client's windows, a further answer is reset.
+    /// With more bytes of answers waiting for the connection's window, new calls wait too.
     private static final int MAX_HELD_BYTES = 32 << 20;
 
     /// The work of a stream goes on after its reset, so resets would get around [#MAX_STREAMS]. A
@@ -53,7 +55,11 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
 
     private static final long CHECK_MILLIS = 1_000;
 
+    /// An older call probably waits for a lock or for its client, and not for the node.
+    private static final long MAX_UNANSWERED_NANOS = 1_000_000_000;
+
     long sendWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+    long heldBytes;
 
     private final HttpContext context;
     private final ClientConnection connection;
@@ -71,9 +77,14 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     /// Streams that wait for a window or for the socket, in the order of their turns.
     private final SequencedSet<Http2Exchange> blocked = new LinkedHashSet<>();
 
+    private final SequencedSet<Http2Exchange> delayed = new LinkedHashSet<>();
+
+    /// When the calls began whose answers have not.
+    private final SequencedMap<Http2Exchange, Long> unanswered = new LinkedHashMap<>();
+
     private Bytes unparsed;
     private long initialSendWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
-    private long heldBytes;
+
     private int lastStream;
     private int unacknowledgedBytes;
     private int resets;
@@ -101,11 +112,30 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
 
     @Override
     public void advance() {
-        if (connection.isWritable() || connection.endReason() != null) readFrames();
+        if ((connection.isWritable() && !isPaused()) || connection.endReason() != null)
+            readFrames();
         if (isClosed) return;
         serveBlocked();
+        while (!delayed.isEmpty() && !isCongested()) serve(delayed.removeFirst());
         if (connection.isOverdue()) checkTime();
         if (connection.isCancelled() || (isGoingAway && streams.isEmpty())) close();
+    }
+
+    /// Answers that wait need the client's window updates, so then it reads on.
+    private boolean isPaused() {
+        while (!unanswered.isEmpty()
+                && System.nanoTime() - unanswered.firstEntry().getValue() > MAX_UNANSWERED_NANOS)
+            unanswered.pollFirstEntry();
+        return heldBytes == 0 && context.backpressure().pauses(connection, unanswered.size());
+    }
+
+    private boolean isCongested() {
+        return heldBytes > MAX_HELD_BYTES && sendWindow <= 0;
+    }
+
+    private void serve(Http2Exchange stream) {
+        unanswered.put(stream, System.nanoTime());
+        stream.serve();
     }
 
     private void readFrames() {
@@ -236,8 +266,12 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
         stream.sendWindow = initialSendWindow;
         stream.isRequestComplete = isLast;
         streams.put(id, stream);
-        stream.begin();
-        if (isLast) stream.received(Unpooled.EMPTY_BUFFER, true);
+        if (isCongested() || !delayed.isEmpty()) {
+            stream.delay();
+            delayed.add(stream);
+        } else {
+            serve(stream);
+        }
     }
 
     @Override
@@ -289,17 +323,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
         throw new Http2Exception(Http2Error.PROTOCOL_ERROR);
     }
 
-    /// Takes credit for an answer that must wait. One answer alone may be of any size.
-    boolean hold(int bytes) {
-        if (heldBytes > MAX_HELD_BYTES || !connection.reserve(bytes)) return false;
-        heldBytes += bytes;
-        watch();
-        return true;
-    }
-
-    void unhold(int bytes) {
-        heldBytes -= bytes;
-        if (bytes > 0) connection.release(bytes);
+    void answering(Http2Exchange stream) {
+        unanswered.remove(stream);
     }
 
     void blocked(Http2Exchange stream) {
@@ -324,6 +349,8 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
     void closed(Http2Exchange stream) {
         streams.remove(stream.id);
         blocked.remove(stream);
+        delayed.remove(stream);
+        unanswered.remove(stream);
         if (stream.charge > 0) connection.release(stream.charge);
         if (isGoingAway && streams.isEmpty()) connection.wake();
     }
@@ -343,7 +370,14 @@ final class Http2Session extends Http2FrameAdapter implements GatewaySession {
             fail(Http2Error.PROTOCOL_ERROR, RefusalReason.SILENT, "the client sent no settings");
         long now = System.nanoTime();
         for (Http2Exchange stream : List.copyOf(streams.values())) {
-            if (stream.isOverdue(now)) stream.reset(Http2Error.CANCEL);
+            if (isClosed) return;
+            // After CANCEL, gRPC's clients repeat a call, and this one may have written.
+            if (stream.isAnswerStalled(now))
+                fail(
+                        Http2Error.NO_ERROR,
+                        RefusalReason.DEAF,
+                        "the client does not read its answers");
+            else if (stream.isOverdue(now)) stream.reset(Http2Error.CANCEL);
             else if (stream.needsWatching()) watch();
         }
     }

@@ -2,6 +2,7 @@ package io.capstan.server.http;
 
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.ClientConnection;
 import java.time.Duration;
@@ -18,6 +19,7 @@ public record HttpContext(
         RemoteClient client,
         Consumer<HttpExchange> handler,
         Duration patience,
+        Backpressure backpressure,
         BiConsumer<RefusalReason, String> refusals) {
 
     void refuse(RefusalReason why, String words) {

@@ -73,7 +73,7 @@ abstract class ServedExchange implements HttpExchange {
         return reservedBytes > 0 && !isRequestComplete;
     }
 
-    boolean isOverdue(long nowNanos) {
+    final boolean isOverdue(long nowNanos) {
         return holdsIncompleteRequest()
                 && nowNanos - reservedSinceNanos > context.patience().toNanos();
     }
@@ -81,7 +81,7 @@ abstract class ServedExchange implements HttpExchange {
     private void guarded(Runnable call) {
         try {
             call.run();
-        } catch (RuntimeException | StackOverflowError defect) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
             context.connection().reportDefect(defect);
             abort();
         }

@@ -9,6 +9,7 @@ import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.port.network.Transport;
 import io.capstan.serving.Gateway;
+import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.HttpExchange;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A port of the listener with a gateway that knows only a few paths.
 final class EchoPort implements AutoCloseable, RefusalListener {
@@ -25,6 +27,7 @@ final class EchoPort implements AutoCloseable, RefusalListener {
 
     final List<RefusalReason> refusals = Collections.synchronizedList(new ArrayList<>());
     final List<String> aborted = Collections.synchronizedList(new ArrayList<>());
+    final AtomicBoolean isBusy = new AtomicBoolean();
     private final Transport transport = new Transport();
     private final EventLoops loops = transport.loops("echo", 1);
     private final NodeLoop loop = new NodeLoop(loops.hostLoop());
@@ -38,6 +41,7 @@ final class EchoPort implements AutoCloseable, RefusalListener {
                         loop,
                         Optional.empty(),
                         patience,
+                        new Backpressure(loop, isBusy::get),
                         () -> Optional.of("not yet"));
         if (serves) port.start((Gateway.OverHttp) this::handle);
         listener =
@@ -67,6 +71,7 @@ final class EchoPort implements AutoCloseable, RefusalListener {
                 exchange.onWritable(fill);
                 fill.run();
             }
+            case "/huge" -> exchange.respond(200, List.of(), Bytes.wrap(new byte[34 << 20]));
             case "/silent" -> {}
             default -> exchange.respond(404, List.of(), Bytes.EMPTY);
         }

@@ -3,9 +3,11 @@ package io.capstan.server.gateway;
 import static io.capstan.server.gateway.Http2Client.*;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.server.port.network.RefusalReason;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
@@ -134,14 +136,26 @@ class HttpPortTest {
     }
 
     @Test
-    void aStreamWhoseWindowStaysClosedIsResetAndTheConnectionGoesOn() throws IOException {
+    void aStalledAnswerClosesItsConnectionSoThatNoClientRepeatsTheCall() throws IOException {
         try (var client = new Http2Client(port.connect())) {
             client.sendInt(WINDOW_UPDATE, 0, 1 << 20);
             client.post(1, "/endless");
-            assertThat(client.next(RESET).payload().intAt(0)).isEqualTo(CANCEL);
-            client.post(3, "/echo");
-            client.send(DATA, END_STREAM, 3, new byte[] {7});
-            assertThat(client.body(3).toArray()).containsExactly(7);
+            assertThatThrownBy(() -> client.next(RESET)).isInstanceOf(EOFException.class);
+            assertThat(port.refusals).containsExactly(RefusalReason.DEAF);
+        }
+    }
+
+    @Test
+    void aHugeAnswerLosesNeitherEarlierNorLaterCalls() throws IOException {
+        try (var client = new Http2Client(port.connect())) {
+            client.post(1, "/echo");
+            client.post(3, "/huge");
+            client.post(5, "/echo");
+            for (int stream : List.of(1, 5)) client.send(DATA, END_STREAM, stream, new byte[] {7});
+            while (client.next(HEADERS).stream() != 1) {}
+            client.sendInt(WINDOW_UPDATE, 0, 1 << 20);
+            for (int stream : List.of(1, 5))
+                assertThat(client.body(stream).toArray()).containsExactly(7);
         }
     }
 
@@ -208,6 +222,23 @@ class HttpPortTest {
             client.next(PING);
             port.stopListening();
             assertThat(client.next(GO_AWAY).payload().intAt(4)).isZero();
+        }
+    }
+
+    @Test
+    void aBusyNodeLeavesAConnectionWithManyOpenCallsUnreadAndServesOthers() throws IOException {
+        try (var client = new Http2Client(port.connect())) {
+            for (int call = 0; call < 20; call++) client.post(2 * call + 1, "/silent");
+            client.send(PING, 0, 0, new byte[8]);
+            long begunNanos = System.nanoTime();
+            client.next(PING);
+            port.isBusy.set(true);
+            assertThat(ask(port, LAST)).endsWith("ok");
+            client.send(PING, 0, 0, new byte[8]);
+            client.next(PING);
+            assertThat(System.nanoTime() - begunNanos)
+                    .as("until the calls count as waiting for something else")
+                    .isGreaterThan(1_000_000_000);
         }
     }
 }

@@ -35,6 +35,12 @@ public interface ShardProgram {
         return false;
     }
 
+    /// Whether a command with these arguments only keeps what a client holds, such as a lease.
+    /// Admission then never delays or sheds it.
+    default boolean isEssential(Bytes arguments) {
+        return false;
+    }
+
     /// This program, with `test` as its [#freesSpace].
     default ShardProgram freeingSpaceIf(Predicate<Bytes> test) {
         ShardProgram program = this;
@@ -47,6 +53,11 @@ public interface ShardProgram {
             @Override
             public boolean runsOnFirstShard() {
                 return program.runsOnFirstShard();
+            }
+
+            @Override
+            public boolean isEssential(Bytes arguments) {
+                return program.isEssential(arguments);
             }
 
             @Override

@@ -63,4 +63,14 @@ public final class ShardPrograms {
             return false;
         }
     }
+
+    /// See [ShardProgram#isEssential].
+    public boolean isEssential(ProgramCall call) {
+        ShardProgram known = byKind.get(call.kind());
+        try {
+            return known != null && known.isEssential(call.arguments());
+        } catch (RuntimeException malformedArguments) {
+            return false;
+        }
+    }
 }

@@ -81,6 +81,7 @@ final class ActorWiring {
                         requests,
                         catalog,
                         base.ports.network(),
+                        base.ports.programs(),
                         new LoadSigns(storage.log, storage.store, storage.replicas));
         requests.ofClients().admitThrough(overload);
         events =

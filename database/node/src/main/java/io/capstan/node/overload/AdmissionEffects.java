@@ -7,6 +7,8 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
+import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RetryAfter;
 import io.capstan.node.catalog.Catalog;
@@ -18,7 +20,11 @@ import io.capstan.overload.admission.ShedReason;
 
 /// Carries out the decisions of admission, and answers its questions about the node.
 record AdmissionEffects(
-        RequestDispatcher requests, Catalog catalog, Network network, RefusalCounts refusals)
+        RequestDispatcher requests,
+        Catalog catalog,
+        Network network,
+        RefusalCounts refusals,
+        ShardPrograms programs)
         implements Admission.Node<EnteringRequest> {
     private static final long MILLI = 1_000_000;
 
@@ -72,5 +78,10 @@ record AdmissionEffects(
             if (!node.id().equals(requests.self())
                     && requests.liveness(node.id()) != Liveness.ALIVE) return false;
         return true;
+    }
+
+    @Override
+    public boolean isEssential(ProgramCall call) {
+        return programs.isEssential(call);
     }
 }

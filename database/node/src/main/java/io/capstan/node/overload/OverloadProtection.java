@@ -5,6 +5,7 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
+import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.CurrentTime;
@@ -51,12 +52,15 @@ public final class OverloadProtection implements AdmissionGate, HostPart {
             RequestDispatcher requests,
             Catalog catalog,
             Network network,
+            ShardPrograms programs,
             LoadSigns signs) {
         this.catalog = catalog;
         router = requests.router();
         this.signs = signs;
         refusals = new RefusalCounts(name, catalog);
-        admission = new Admission<>(new AdmissionEffects(requests, catalog, network, refusals));
+        admission =
+                new Admission<>(
+                        new AdmissionEffects(requests, catalog, network, refusals, programs));
     }
 
     @Override

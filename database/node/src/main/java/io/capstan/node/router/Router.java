@@ -1,6 +1,7 @@
 package io.capstan.node.router;
 
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.crdt.UpdateRetries;
 import io.capstan.core.id.NodeId;
@@ -351,7 +352,11 @@ public final class Router implements HostPart {
 
     private void done(CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Done answer) {
         Outcome.Done done = answer.withEvidence(answer.evidence().withAsked(asked.askedNodes));
-        if (asked.changesState() && asked.tally == null) leaders.put(done.shard(), from);
+        boolean isOfLeader =
+                asked.changesState()
+                        || (asked.request.operation() instanceof Query.Program
+                                && asked.request.level() instanceof Consistency.Linearizable);
+        if (isOfLeader && asked.tally == null) leaders.put(done.shard(), from);
         if (asked.mayHaveWritten && UpdateRetries.hasUpdate(asked.request.operation()))
             done = done.withResult(new Result.WrittenByRetry());
         ShardDescriptor shard = asked.shard;

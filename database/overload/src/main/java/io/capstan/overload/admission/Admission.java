@@ -4,6 +4,8 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Request;
 import io.capstan.overload.QueueDelay;
 import io.capstan.overload.WorkClass;
@@ -45,6 +47,11 @@ public final class Admission<T> {
         boolean hasTable(TableId table);
 
         boolean areAllNodesAlive();
+
+        /// Whether the call of a shard program renews something, and so must not wait.
+        default boolean isEssential(ProgramCall call) {
+            return false;
+        }
     }
 
     private final Node<T> node;
@@ -100,7 +107,7 @@ public final class Admission<T> {
             long timeoutNanos,
             long now) {
         if (memory.contains(request.id())) return;
-        WorkClass workClass = RequestClasses.of(request, isBackground);
+        WorkClass workClass = classOf(request, isBackground);
         LaneKind kind =
                 isBackground || workClass == WorkClass.BACKGROUND
                         ? LaneKind.BACKGROUND
@@ -139,16 +146,23 @@ public final class Admission<T> {
     /// [#offerRelayed].
     public boolean passesRelayed(Request request, long now) {
         Lane<T> lane = isOn ? lanes.findOrCreate(request.table(), LaneKind.RELAYED, now) : null;
-        return lane == null || startsAtOnce(lane, request, RequestClasses.of(request, false), now);
+        return lane == null || startsAtOnce(lane, request, classOf(request, false), now);
     }
 
     /// Many nodes can each send little, and together too much. So the replica's node sheds too.
     public void offerRelayed(T work, Request request, long timeoutNanos, long now) {
         Lane<T> lane = Objects.requireNonNull(lanes.find(request.table(), LaneKind.RELAYED));
-        WorkClass workClass = RequestClasses.of(request, false);
+        WorkClass workClass = classOf(request, false);
         long patience = patienceNanos(timeoutNanos);
         if (!memory.contains(request.id()) && !isShed(work, lane, workClass, patience, now))
             hold(Waiting.of(work, request, workClass, lane, now, 0, patience, timeoutNanos));
+    }
+
+    private WorkClass classOf(Request request, boolean isBackground) {
+        return request.operation() instanceof Command.Program program
+                        && node.isEssential(program.call())
+                ? WorkClass.ESSENTIAL
+                : RequestClasses.of(request, isBackground);
     }
 
     private long patienceNanos(long timeoutNanos) {

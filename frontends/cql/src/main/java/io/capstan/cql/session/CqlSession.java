@@ -256,6 +256,13 @@ final class CqlSession implements GatewaySession {
                                             + parts[1]
                                             + " and/or password are incorrect: "
                                             + reason));
+                },
+                () -> {
+                    checked(Phase.CHALLENGED);
+                    request.fail(
+                            new CqlException(
+                                    ErrorKind.OVERLOADED,
+                                    "too many logins are waiting; retry later"));
                 });
     }
 

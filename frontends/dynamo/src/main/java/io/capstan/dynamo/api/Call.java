@@ -7,6 +7,7 @@ import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Catalog;
 import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Items;
+import io.capstan.dynamo.store.RequestMemory;
 import io.capstan.dynamo.store.Storage;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.TableDefinition;
@@ -30,7 +31,8 @@ public record Call(
         RemoteClient client,
         String host,
         Supplier<String> region,
-        Input input) {
+        Input input,
+        RequestMemory memory) {
     private static final String ACCOUNT = "000000000000";
     private static final Pattern TABLE_ARN =
             Pattern.compile("arn:[\\w-]+:dynamodb:[\\w-]*:(\\w*):table/([\\w.-]{3,255})");
@@ -40,7 +42,7 @@ public record Call(
     }
 
     Storage storage() {
-        return new Storage(backend.node().cluster(user), backend.node().loop());
+        return new Storage(backend.node().cluster(user), backend.node().loop(), memory);
     }
 
     Items items() {

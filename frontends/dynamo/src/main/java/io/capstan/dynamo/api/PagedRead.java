@@ -5,6 +5,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.dynamo.program.ReadProgram;
 import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Items;
+import io.capstan.dynamo.store.RequestMemory;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
@@ -125,7 +126,13 @@ final class PagedRead {
         });
     }
 
+    /// Without memory for the item, the page ends before it.
     private void add(Item stored, long limit) {
+        if (!items.storage().memory().tryHold(stored)) {
+            if (found.isEmpty()) throw RequestMemory.refusal();
+            isFull = true;
+            return;
+        }
         Item entry =
                 index == null || index.isGlobal()
                         ? stored

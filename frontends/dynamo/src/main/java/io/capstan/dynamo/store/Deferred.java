@@ -35,9 +35,10 @@ public final class Deferred<T> {
     public static <T> Deferred<T> from(Supplier<Deferred<T>> step) {
         try {
             return step.get();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             Deferred<T> result = new Deferred<>();
-            result.failure = e;
+            result.failure =
+                    e instanceof RuntimeException thrown ? thrown : new IllegalStateException(e);
             return result;
         }
     }

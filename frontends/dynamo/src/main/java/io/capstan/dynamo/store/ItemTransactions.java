@@ -5,6 +5,7 @@ import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.program.Partitions;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.FreeingPuts;
@@ -98,10 +99,16 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     private Deferred<Ending> attempt(
             List<Part> parts, @Nullable Token token, @Nullable TableEntry tokens, int attempt) {
         Deferred<Run> committed = new Deferred<>();
+        MemoryAccount account = storage.memory().account();
+        long heldBytes = account.heldBytes();
+        Runnable forgetRun = () -> account.release(account.heldBytes() - heldBytes);
         storage.cluster()
                 .transact(
                         OPTIONS,
-                        transaction -> program(transaction, parts, token, tokens),
+                        transaction -> {
+                            forgetRun.run();
+                            return program(transaction, parts, token, tokens);
+                        },
                         committed::complete,
                         failure -> committed.fail(Storage.error(failure)));
         return committed.then(run -> {
@@ -114,6 +121,7 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
             if (attempt == MAX_ATTEMPTS)
                 throw new ApiException(
                         ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
+            forgetRun.run();
             return number(run.toNumber())
                     .recover(error -> {
                         throw error.type() == ErrorType.INTERNAL
@@ -124,7 +132,7 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
         });
     }
 
-    private static AsyncResult<Run> program(
+    private AsyncResult<Run> program(
             TransactionCore transaction,
             List<Part> parts,
             @Nullable Token token,
@@ -178,7 +186,7 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
                 });
     }
 
-    private static Run evaluate(
+    private Run evaluate(
             TransactionCore transaction,
             List<Part> parts,
             Map<TableEntry, Map<Bytes, Row>> rows,
@@ -203,6 +211,8 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
                             rules,
                             part.rowKey(),
                             before);
+            if (!storage.memory().tryHold(result))
+                return new Run(null, RequestMemory.refusal(), List.of());
             results.add(result);
             if (!(result instanceof WriteResult.Applied applied)
                     || Objects.equals(before, applied.after())) continue;

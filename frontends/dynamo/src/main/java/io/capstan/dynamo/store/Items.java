@@ -32,6 +32,7 @@ public record Items(Storage storage, IndexDelivery delivery) {
             Table table, Bytes rowKey, ItemWrite write, WriteProgram.Images images) {
         if (!table.runsPrograms()) return writeWhole(table, rowKey, write, images, 1);
         return storage.call(table, WriteProgram.call(table.rules(), rowKey, write, images))
+                .map(storage.memory()::holdAnswer)
                 .then(result ->
                         result instanceof WriteResult.Applied applied && applied.hasQueued()
                                 ? delivery.follow(table, rowKey).map(_ -> result)
@@ -54,6 +55,8 @@ public record Items(Storage storage, IndexDelivery delivery) {
         return storage.get(id, Storage.LATEST, rowKey)
                 .then(row -> {
                     Item before = row.map(found -> ValueCodec.decode(found.value())).orElse(null);
+                    if (attempt == 1 && !storage.memory().tryHold(before))
+                        throw RequestMemory.refusal();
                     if (!write.isAllowed(before))
                         return Deferred.of(
                                 new WriteResult.ConditionFailed(images.failed() ? before : null));
@@ -89,9 +92,15 @@ public record Items(Storage storage, IndexDelivery delivery) {
     public Deferred<Optional<Item>> get(Table table, Bytes rowKey, boolean isConsistent) {
         if (!table.runsPrograms())
             return storage.get(table.entry().id(), table.levels(isConsistent), rowKey)
-                    .map(row -> row.map(found -> ValueCodec.decode(found.value())));
+                    .map(row ->
+                            row.map(found -> ValueCodec.decode(found.value()))
+                                    .map(storage.memory()::hold));
         return page(table, ReadProgram.Range.ofKey(rowKey), isConsistent)
-                .map(page -> page.rows().stream().findFirst().map(ValueCodec::decode));
+                .map(page ->
+                        page.rows().stream()
+                                .findFirst()
+                                .map(ValueCodec::decode)
+                                .map(storage.memory()::hold));
     }
 
     public Deferred<ReadProgram.Page> page(

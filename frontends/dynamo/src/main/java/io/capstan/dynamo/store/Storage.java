@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /// Sends requests to the cluster, and turns outcomes that are not done into errors of the API. Only
 /// an unknown write becomes status 500.
-public record Storage(Cluster cluster, GatewayLoop loop) {
+public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
     static final List<Consistency> LATEST = List.of(Consistency.LINEARIZABLE);
 
     /// The refusals that a repetition would meet again. All others get status 503, which the SDKs
@@ -46,6 +46,10 @@ public record Storage(Cluster cluster, GatewayLoop loop) {
                     ErrorCode.MALFORMED,
                     ErrorCode.TRANSACTION_TOO_LARGE,
                     ErrorCode.NOT_TRANSACTIONAL);
+
+    Storage(Cluster cluster, GatewayLoop loop) {
+        this(cluster, loop, RequestMemory.uncounted());
+    }
 
     Deferred<Result> submit(TableId table, List<Consistency> levels, Operation operation) {
         Deferred<Result> result = new Deferred<>();

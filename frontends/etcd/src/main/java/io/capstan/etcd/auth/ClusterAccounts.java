@@ -71,7 +71,7 @@ record ClusterAccounts(Users users) implements Accounts {
 
     @Override
     public void verifierOf(Call call, String password, Consumer<PasswordVerifier> then) {
-        users.verifierOf(password, then);
+        users.verifierOf(password, then, () -> call.close(EtcdError.BUSY.status()));
     }
 
     @Override
@@ -82,6 +82,7 @@ record ClusterAccounts(Users users) implements Accounts {
                         name,
                         password,
                         _ -> then.run(),
-                        _ -> call.close(EtcdError.AUTH_FAILED.status()));
+                        _ -> call.close(EtcdError.AUTH_FAILED.status()),
+                        () -> call.close(EtcdError.BUSY.status()));
     }
 }

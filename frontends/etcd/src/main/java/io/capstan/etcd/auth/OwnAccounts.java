@@ -20,6 +20,7 @@ import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.User;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -220,9 +221,10 @@ final class OwnAccounts implements Accounts {
                 .offload(
                         () -> pbkdf2(password, salt),
                         then,
-                        defect -> {
-                            node.loop().reportDefect(defect);
-                            call.close(EtcdError.AUTH_FAILED.status());
+                        failure -> {
+                            boolean isBusy = failure instanceof NodeBusy;
+                            if (!isBusy) node.loop().reportDefect(failure);
+                            call.close((isBusy ? EtcdError.BUSY : EtcdError.AUTH_FAILED).status());
                         });
     }
 

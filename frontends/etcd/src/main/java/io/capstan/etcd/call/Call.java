@@ -1,6 +1,7 @@
 package io.capstan.etcd.call;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
@@ -14,6 +15,7 @@ import io.capstan.serving.http.GrpcCall;
 import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.session.User;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,15 +30,17 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
     final Method<?> method;
     private final Keyspace keyspace;
     private final long startNanos;
+    private final MemoryAccount memory;
     private final List<Runnable> closeListeners = new ArrayList<>(0);
     private User user = Users.ANYONE;
     private boolean isClosed;
-    private boolean wasAbandoned;
+    private boolean isAnswerIncomplete;
 
     Call(HttpExchange exchange, Method<?> method, Keyspace keyspace) {
         this.exchange = exchange;
         this.method = method;
         this.keyspace = keyspace;
+        memory = keyspace.node().memory().openAccount();
         startNanos = keyspace.node().loop().monotonicNanos();
     }
 
@@ -56,6 +60,9 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
 
     abstract void finish(Status status);
 
+    /// Begins an answer of `head` and a list of keys, whose parts are encoded when they are needed.
+    abstract Iterator<Bytes> beginLong(Bytes head, KeyList keys);
+
     public HttpExchange exchange() {
         return exchange;
     }
@@ -72,6 +79,10 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
         return method.service().equals(service);
     }
 
+    public boolean isStream() {
+        return method.shape() != Method.Shape.UNARY;
+    }
+
     public boolean requiresLeader() {
         return "true".equals(metadata("hasleader"));
     }
@@ -80,9 +91,9 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
         return isClosed;
     }
 
-    /// Whether the client has left, or cancelled the call.
-    public boolean wasAbandoned() {
-        return wasAbandoned;
+    /// It is closed with the call.
+    public MemoryAccount memory() {
+        return memory;
     }
 
     public boolean isWritable() {
@@ -113,6 +124,23 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
         close(Status.OK);
     }
 
+    /// Adds the keys to the response as fast as the client reads, so that they are never copied as
+    /// a whole.
+    public void reply(long revision, Record response, KeyList keys) {
+        if (keys.parts().isEmpty()) reply(revision, response);
+        if (isClosed) return;
+        Iterator<Bytes> parts = beginLong(message(revision, 32).fields(response).bytes(), keys);
+        isAnswerIncomplete = true;
+        exchange.onWritable(() -> writeParts(parts));
+        writeParts(parts);
+    }
+
+    private void writeParts(Iterator<Bytes> parts) {
+        while (parts.hasNext() && isWritable()) exchange.write(parts.next());
+        isAnswerIncomplete = parts.hasNext();
+        if (!isAnswerIncomplete) close(Status.OK);
+    }
+
     public void reply(long revision) {
         reply(revision, new Header.Empty());
     }
@@ -136,27 +164,39 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
 
     /// Runs the task unless the call has ended, and ends it with the task's exception.
     public void attempt(Runnable task) {
+        if (!isClosed) guard(task);
+    }
+
+    /// Like [#attempt], but also for a call that has ended.
+    public void guard(Runnable task) {
         try {
-            if (!isClosed) task.run();
+            task.run();
         } catch (StatusException e) {
             close(e.status());
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError defect) {
+            close(EtcdError.DEFECT.status());
+            keyspace.node().loop().reportDefect(defect);
         }
     }
 
     public void close(Status status) {
         if (isClosed) return;
-        finish(status);
-        ended(ending(status));
+        // Clients open a stream again only after UNAVAILABLE or INTERNAL.
+        boolean isResumed = isStream() && status.isOverload();
+        if (isAnswerIncomplete) exchange.abort();
+        else finish(isResumed ? EtcdError.BUSY.status() : status);
+        if (!isClosed) ended(ending(status));
     }
 
     void abandon() {
         if (isClosed) return;
-        wasAbandoned = true;
+
         ended(method.shape() == Method.Shape.UNARY ? Ending.UNKNOWN : Ending.DONE);
     }
 
     private void ended(Ending ending) {
         isClosed = true;
+        memory.close();
         GatewayNode node = keyspace.node();
         node.count(method.name(), ending, node.loop().monotonicNanos() - startNanos);
         closeListeners.forEach(Runnable::run);
@@ -164,8 +204,8 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
 
     private static Ending ending(Status status) {
         if (status.code() == Status.OK.code()) return Ending.DONE;
-        if (status.is(EtcdError.TIMEOUT)) return Ending.UNKNOWN;
-        return status.code() == Status.UNAVAILABLE || status.is(EtcdError.TOO_MANY_REQUESTS)
+        if (status.is(EtcdError.TIMEOUT) || status.is(EtcdError.DEFECT)) return Ending.UNKNOWN;
+        return status.code() == Status.UNAVAILABLE || status.isOverload()
                 ? Ending.REFUSED
                 : Ending.REJECTED;
     }

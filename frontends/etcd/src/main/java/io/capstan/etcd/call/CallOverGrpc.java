@@ -5,6 +5,7 @@ import io.capstan.etcd.message.Status;
 import io.capstan.serving.http.GrpcCall;
 import io.capstan.serving.http.GrpcStatus;
 import io.capstan.serving.http.HttpExchange;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,5 +55,14 @@ final class CallOverGrpc extends Call {
     @Override
     void finish(Status status) {
         grpc.close(CODES.get(status.code()), status.message());
+    }
+
+    @Override
+    Iterator<Bytes> beginLong(Bytes head, KeyList keys) {
+        grpc.beginMessage(
+                head.length()
+                        + keys.parts().stream().map(keys::protobuf).mapToInt(Bytes::length).sum());
+        exchange.write(head);
+        return keys.parts().stream().map(keys::protobuf).iterator();
     }
 }

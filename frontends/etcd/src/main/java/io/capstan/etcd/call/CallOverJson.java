@@ -12,8 +12,10 @@ import io.capstan.serving.http.HttpExchange;
 import io.capstan.serving.json.Json;
 import io.capstan.serving.json.MalformedJson;
 import io.capstan.serving.json.library.JsonText;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A call on one of the JSON paths. A stream of requests is a sequence of objects, and each answer
@@ -88,6 +90,17 @@ final class CallOverJson extends Call {
         else writeLine(200, "result", json);
     }
 
+    @Override
+    Iterator<Bytes> beginLong(Bytes head, KeyList keys) {
+        Bytes object = JsonText.print(ProtoJson.write(Protobuf.decode(method.response(), head)));
+        isStarted = true;
+        exchange.start(200, HEAD);
+        exchange.write(
+                object.slice(0, object.length() - 1)
+                        .concat(Bytes.utf8(",\"" + keys.name() + "\":[")));
+        return IntStream.range(0, keys.parts().size()).mapToObj(keys::json).iterator();
+    }
+
     private void writeLine(int status, String name, Json json) {
         if (!isStarted) exchange.start(status, HEAD);
         isStarted = true;
@@ -99,7 +112,8 @@ final class CallOverJson extends Call {
         int http = HTTP_STATUS.get(status.code());
         boolean isError = status.code() != Status.OK.code();
         if (method.shape() == Method.Shape.UNARY) {
-            if (isError)
+            if (isStarted) exchange.end(List.of());
+            else if (isError)
                 exchange.respond(
                         http,
                         HEAD,

@@ -49,6 +49,8 @@ public final class Keyspace {
     /// etcd's time for a request. Then a write's outcome is unknown.
     private static final Duration DEADLINE = Duration.ofSeconds(7);
 
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
     private static final List<Consistency> LINEARIZABLE = List.of(Consistency.LINEARIZABLE);
     private static final List<Consistency> EVENTUAL = List.of(Consistency.EVENTUAL);
 
@@ -57,6 +59,11 @@ public final class Keyspace {
     private final List<Runnable> replacementListeners = new ArrayList<>();
     private final Batcher reads = new Batcher(this, Step.READING_BATCH);
     private final Batcher writes = new Batcher(this, Step.BATCH);
+
+    /// Admission lets a batch pass only if it has nothing else.
+    private final Batcher renewals = new Batcher(this, Step.BATCH);
+
+    private final LeaderCheck leaderCheck = new LeaderCheck(this);
     private @Nullable TableId table;
     private @Nullable ShardDescriptor shard;
     private long seenRevision;
@@ -138,6 +145,12 @@ public final class Keyspace {
         return Optional.ofNullable(shard);
     }
 
+    /// Tells `then` whether there is a leader: at once, or within a second.
+    public void checkLeader(Consumer<Boolean> then) {
+        leaderCheck.run(then);
+    }
+
+    /// It can be empty although there is one; [#checkLeader] first.
     public Optional<NodeId> leader() {
         return shard().flatMap(each -> node.view().leader(each.shard()));
     }
@@ -188,14 +201,33 @@ public final class Keyspace {
     public void run(Call call, Step step, boolean isShort, Bytes request, Consumer<Answer> then) {
         Consumer<Answer> untilDone =
                 answer -> {
-                    if (answer.kind() != Answer.Kind.BUSY) then.accept(answer);
+                    if (answer.kind() != Answer.Kind.BUSY) call.guard(() -> then.accept(answer));
                     else if (!call.isClosed()) run(call, step, false, request, then);
                 };
         if (isShort
                 && request.length() <= Batcher.MAX_REQUEST_BYTES
                 && call.user().equals(Users.ANYONE))
-            (step.writes() ? writes : reads).add(step, request, untilDone);
+            (step == Step.RENEW ? renewals : step.writes() ? writes : reads)
+                    .add(step, request, untilDone);
         else run(node.cluster(call.user()), step, request, untilDone);
+    }
+
+    /// A stream must outlast an overload, so its step is repeated if it is refused for that.
+    public void runPatiently(Call call, Step step, Bytes request, Consumer<Answer> then) {
+        run(
+                call,
+                step,
+                request,
+                answer -> {
+                    if (call.isStream() && answer.status().isOverload())
+                        retryLater(
+                                () -> call.attempt(() -> runPatiently(call, step, request, then)));
+                    else then.accept(answer);
+                });
+    }
+
+    public void retryLater(Runnable attempt) {
+        node.loop().schedule(RETRY_DELAY, attempt);
     }
 
     /// A query is linearizable. A command may answer that it is busy.
@@ -219,9 +251,12 @@ public final class Keyspace {
                 EVENTUAL,
                 new Query.Program(step.call(request)),
                 answer -> {
-                    boolean lags = answer.revision() < atLeast;
-                    if (lags && leader().isPresent()) run(cluster, step, request, then);
-                    else then.accept(answer);
+                    if (answer.revision() >= atLeast) then.accept(answer);
+                    else
+                        checkLeader(hasLeader -> {
+                            if (hasLeader) run(cluster, step, request, then);
+                            else then.accept(answer);
+                        });
                 });
     }
 
@@ -240,7 +275,8 @@ public final class Keyspace {
                 Bytes.EMPTY,
                 answer -> {
                     if (answer.kind() == Answer.Kind.FAILED) call.close(EtcdError.TIMEOUT.status());
-                    else if (answer.isDone() || answer.revision() > opened.revision()) then.run();
+                    else if (answer.isDone() || answer.revision() > opened.revision())
+                        call.attempt(then);
                     else complete(call, opened, then);
                 });
     }
@@ -255,7 +291,11 @@ public final class Keyspace {
         cluster.submit(
                 new ClientRequest(
                         asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE),
-                outcome -> then.accept(answerOf(outcome, asked)));
+                outcome -> {
+                    if (outcome instanceof Outcome.Done && level.equals(LINEARIZABLE))
+                        leaderCheck.leaderHasAnswered();
+                    then.accept(answerOf(outcome, asked));
+                });
     }
 
     private Answer answerOf(Outcome outcome, TableId asked) {
@@ -282,6 +322,7 @@ public final class Keyspace {
     public static Status statusOf(Outcome outcome) {
         if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
             return EtcdError.TIMEOUT.status();
+        if (outcome.equals(Cluster.NO_MEMORY)) return EtcdError.NO_MEMORY.status();
         return switch (code) {
             case NO_LEADER, NO_QUORUM -> EtcdError.NO_LEADER.status();
             case EXPIRED, NO_ANSWER -> EtcdError.TIMEOUT.status();

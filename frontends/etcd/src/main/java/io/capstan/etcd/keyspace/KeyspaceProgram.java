@@ -33,6 +33,9 @@ public final class KeyspaceProgram implements ShardProgram {
     /// Once the answers of a batch are longer, its other steps must be sent again.
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
+    /// No batch of renewals is longer.
+    private static final int MAX_RENEWALS_BYTES = 2 << 10;
+
     private static final List<Step> FREEING_STEPS =
             List.of(
                     Step.DELETE,
@@ -71,6 +74,14 @@ public final class KeyspaceProgram implements ShardProgram {
         return Step.of(arguments) == Step.TXN
                 ? !hasPut(Protobuf.decode(Kv.TxnRequest.class, request))
                 : FREEING_STEPS.contains(Step.of(arguments));
+    }
+
+    @Override
+    public boolean isEssential(Bytes arguments) {
+        if (arguments.length() > MAX_RENEWALS_BYTES) return false;
+        if (Step.of(arguments) != Step.BATCH) return Step.of(arguments) == Step.RENEW;
+        return Protobuf.decode(Batch.class, arguments.slice(1, arguments.length())).parts().stream()
+                .allMatch(part -> Step.of(part) == Step.RENEW);
     }
 
     public static boolean hasPut(Kv.TxnRequest txn) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// order. Keys that are equal by the target stay in their order.
 public final class Selection {
     private static final int MAX_COUNT = 150_000;
+    private static final long OBJECT_BYTES = 96;
 
     private final RangeRequest request;
     private final boolean isFiltered;
@@ -70,12 +71,17 @@ public final class Selection {
         return bytes;
     }
 
+    /// About what those keys take on the heap.
+    public long heapBytes() {
+        return bytes + OBJECT_BYTES * kept.size();
+    }
+
     /// Whether it holds more than this, or has counted more than one run of the program should.
     boolean exceeds(long maxBytes) {
         return bytes > maxBytes || count > MAX_COUNT;
     }
 
-    static long bytes(KeyValue kv) {
+    public static long bytes(KeyValue kv) {
         return 56L + kv.key().length() + kv.value().length();
     }
 

@@ -50,6 +50,13 @@ public enum EtcdError {
             8,
             "capstan: the transaction reads or deletes too many keys; use Range or DeleteRange outside it, or compact deleted keys"),
     ANSWER_TOO_LARGE(8, "capstan: the answer is too large; read the range in pages with a limit"),
+    NO_MEMORY(
+            8,
+            "capstan: the node has no memory for this call now; retry, read in pages with a limit, or raise memory_budget"),
+    BUSY(14, "capstan: the node is busy; retry later"),
+    DEFECT(
+            13,
+            "capstan: the call may or may not take effect: it met an internal error; see the node's log"),
     MIGRATING(9, "capstan: the keyspace takes no writes until `capstan migrate etcd` has finished"),
     NOT_EMPTY(9, "capstan: the keyspace has been written; migrate into one that has not"),
     NOT_MIGRATING(9, "capstan: this migration has ended, or another one has taken its place");

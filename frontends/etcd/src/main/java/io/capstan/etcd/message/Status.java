@@ -14,4 +14,9 @@ public record Status(int code, String message) {
     public boolean is(EtcdError error) {
         return equals(error.status());
     }
+
+    /// Whether the call had no effect, and may succeed once the load has fallen.
+    public boolean isOverload() {
+        return is(EtcdError.TOO_MANY_REQUESTS) || is(EtcdError.NO_MEMORY);
+    }
 }

@@ -19,11 +19,11 @@ import io.capstan.etcd.message.Status;
 import io.capstan.etcd.watch.EncodedEvent;
 import io.capstan.etcd.watch.Watcher;
 import io.capstan.etcd.watch.Watchers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// One call that waits for a lock or for leadership. It puts the key `NAME/LEASE`, and has won when
 /// no key under `NAME/` is older. etcd's client libraries follow the same rule, so they can compete
@@ -31,6 +31,10 @@ import java.util.function.ObjLongConsumer;
 ///
 /// It wins only in a transaction that also finds its own key. So the revisions at which the winners
 /// were created rise strictly, and serve as fencing tokens.
+///
+/// A call that ends without winning removes its key, or everybody would wait behind it. Each call
+/// writes the key anew, and a removal compares that revision. So a late removal cannot take the
+/// lock from a client that has called again with the same lease.
 final class Candidate {
     private final Call call;
     private final Keyspace keyspace;
@@ -40,6 +44,11 @@ final class Candidate {
     private final long lease;
     private final ObjLongConsumer<KeyValue> won;
     private final List<Watcher> watching = new ArrayList<>();
+
+    /// The key as this call has written it, unless it may hold the lock.
+    private @Nullable KeyValue queued;
+
+    private boolean mayHaveEntered;
 
     /// @param won gets the key and the current revision
     Candidate(
@@ -57,6 +66,7 @@ final class Candidate {
         this.won = won;
         key = keyOf(prefix, lease);
         call.onClose(this::stopWatching);
+        call.onClose(this::leave);
     }
 
     static Bytes keyOf(Bytes prefix, long lease) {
@@ -67,48 +77,41 @@ final class Candidate {
     void enter(Bytes value) {
         Kv.PutRequest put = Kv.PutRequest.of(key, value, lease);
         RequestChecks.put(put);
-        Compare isSame =
-                new Compare(
-                        Kv.CompareResult.EQUAL,
-                        Kv.CompareTarget.VALUE,
-                        key,
-                        0,
-                        0,
-                        0,
-                        value,
-                        0,
-                        Bytes.EMPTY);
-        List<RequestOp> proclaim = List.of(RequestOp.of(put));
+        // A query looks at the queue, because that may have more deleted keys than an entry can
+        // read.
         TxnRequest request =
                 new TxnRequest(
                         List.of(),
                         List.of(
-                                RequestOp.of(new TxnRequest(List.of(isSame), List.of(), proclaim)),
-                                RequestOp.of(RangeRequest.of(Keys.only(key), 0, 0)),
-                                RequestOp.of(
-                                        RangeRequest.byCreation(
-                                                Keys.withPrefix(prefix), Kv.SortOrder.ASCEND, 0))),
+                                RequestOp.of(put),
+                                RequestOp.of(RangeRequest.of(Keys.only(key), 0, 0))),
                         List.of());
         keyspace.run(
                 call,
                 Step.TXN,
                 request,
                 answer -> {
-                    if (answer.isDone()) entered(answer.as(TxnResponse.class), answer.revision());
-                    else
-                        call.close(
-                                answer.status().is(EtcdError.LEASE_NOT_FOUND)
-                                        ? new Status(Status.UNKNOWN, answer.status().message())
-                                        : answer.status());
+                    if (answer.isDone()) entered(found(answer.as(TxnResponse.class), 1).getFirst());
+                    else failedToEnter(value, answer.status());
                 });
     }
 
-    private void entered(TxnResponse response, long revision) {
-        KeyValue own = found(response, 1).getFirst();
-        boolean wasPut =
-                !Objects.requireNonNull(response.responses().getFirst().responseTxn()).succeeded();
-        if (wasPut && own.version() == 1) call.onClose(() -> leaveIfAbandoned(own));
-        if (found(response, 2).getFirst().key().equals(key)) won.accept(own, revision);
+    private void failedToEnter(Bytes value, Status status) {
+        mayHaveEntered |= status.is(EtcdError.TIMEOUT);
+        if (status.is(EtcdError.LEASE_NOT_FOUND))
+            call.close(new Status(Status.UNKNOWN, status.message()));
+        else if (!mayHaveEntered) call.close(status);
+        else if (isPassing(status)) keyspace.retryLater(() -> call.attempt(() -> enter(value)));
+        else call.close(EtcdError.TIMEOUT.status());
+    }
+
+    private static boolean isPassing(Status status) {
+        return status.code() == Status.UNAVAILABLE || status.isOverload();
+    }
+
+    private void entered(KeyValue own) {
+        if (own.version() == 1) queued = own;
+        if (call.isClosed()) leave();
         else look(own);
     }
 
@@ -134,13 +137,16 @@ final class Candidate {
                     if (answer.isDone())
                         call.attempt(
                                 () -> looked(own, answer.as(TxnResponse.class), answer.revision()));
-                    else keyspace.node().loop().schedule(Duration.ofMillis(100), () -> look(own));
+                    else if (answer.status().is(EtcdError.TRANSACTION_TOO_LARGE))
+                        call.close(answer.status());
+                    else keyspace.retryLater(() -> look(own));
                 });
     }
 
     private void looked(KeyValue own, TxnResponse response, long revision) {
         if (!response.succeeded()) throw EtcdError.SESSION_EXPIRED.exception();
         List<KeyValue> ahead = found(response, 0);
+        queued = ahead.isEmpty() ? null : own;
         if (ahead.isEmpty()) {
             won.accept(own, revision);
             return;
@@ -180,24 +186,34 @@ final class Candidate {
         watching.clear();
     }
 
-    private void leaveIfAbandoned(KeyValue own) {
-        if (call.wasAbandoned()) leave(Protobuf.encode(removal(key, own.createRevision())));
-    }
-
-    private void leave(Bytes removal) {
+    /// Tries until the keyspace has answered, or is gone.
+    private void leave() {
+        if (queued == null || !keyspace.exists()) return;
+        Compare isUnchanged =
+                new Compare(
+                        Kv.CompareResult.EQUAL,
+                        Kv.CompareTarget.MOD,
+                        key,
+                        0,
+                        0,
+                        queued.modRevision(),
+                        Bytes.EMPTY,
+                        0,
+                        Bytes.EMPTY);
         keyspace.run(
                 keyspace.node().cluster(),
                 Step.TXN,
-                removal,
+                Protobuf.encode(removal(isUnchanged)),
                 answer -> {
-                    if (answer.kind() == Answer.Kind.BUSY) leave(removal);
+                    if (answer.kind() == Answer.Kind.BUSY || isPassing(answer.status()))
+                        keyspace.retryLater(this::leave);
                 });
     }
 
-    static TxnRequest removal(Bytes key, long createRevision) {
+    static TxnRequest removal(Compare condition) {
         return new TxnRequest(
-                List.of(Compare.createdAt(key, createRevision)),
-                List.of(RequestOp.of(Kv.DeleteRangeRequest.of(Keys.only(key)))),
+                List.of(condition),
+                List.of(RequestOp.of(Kv.DeleteRangeRequest.of(condition.keys()))),
                 List.of());
     }
 }

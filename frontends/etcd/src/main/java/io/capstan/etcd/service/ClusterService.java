@@ -117,7 +117,9 @@ record ClusterService(Keyspace keyspace, Access access) {
                                     errors,
                                     bytes));
                 });
-        keyspace.readNearby(keyspace.node().cluster(call.user()), Step.SUMMARY, Bytes.EMPTY, reply);
+        keyspace.checkLeader(_ ->
+                keyspace.readNearby(
+                        keyspace.node().cluster(call.user()), Step.SUMMARY, Bytes.EMPTY, reply));
     }
 
     void alarm(Call call, Cluster.AlarmRequest request, Bytes encoded) {
@@ -168,6 +170,10 @@ record ClusterService(Keyspace keyspace, Access access) {
 
     void moveLeader(Call call, Cluster.MoveLeaderRequest request, Bytes encoded) {
         access.requireAdministrator(call);
+        keyspace.checkLeader(_ -> call.attempt(() -> moveLeader(call, request)));
+    }
+
+    private void moveLeader(Call call, Cluster.MoveLeaderRequest request) {
         NodeId self = keyspace.node().view().self();
         if (!keyspace.leader().equals(Optional.of(self))) throw EtcdError.NOT_LEADER.exception();
         if (request.targetId() == self.value()) {

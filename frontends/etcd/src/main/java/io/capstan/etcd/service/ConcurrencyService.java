@@ -13,6 +13,7 @@ import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.space.Quota;
 import io.capstan.etcd.watch.EncodedEvent;
 import io.capstan.etcd.watch.Watcher;
@@ -127,7 +128,7 @@ record ConcurrencyService(
         keyspace.run(
                 call,
                 Step.TXN,
-                Candidate.removal(leader.key(), leader.rev()),
+                Candidate.removal(Kv.Compare.createdAt(leader.key(), leader.rev())),
                 call.then(answer -> call.reply(answer.revision())));
     }
 
@@ -151,10 +152,10 @@ record ConcurrencyService(
 
     private void readLeader(Call call, Keys candidates, ObjLongConsumer<Optional<KeyValue>> then) {
         access.require(call, Privilege.READ, candidates);
-        keyspace.run(
+        keyspace.runPatiently(
                 call,
                 Step.RANGE,
-                Kv.RangeRequest.byCreation(candidates, Kv.SortOrder.ASCEND, 0),
+                Protobuf.encode(Kv.RangeRequest.byCreation(candidates, Kv.SortOrder.ASCEND, 0)),
                 call.then(answer -> {
                     if (!answer.isDone()) throw EtcdError.ANSWER_TOO_LARGE.exception();
                     then.accept(

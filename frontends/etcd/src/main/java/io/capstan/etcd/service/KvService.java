@@ -4,13 +4,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.etcd.auth.Access;
 import io.capstan.etcd.call.Call;
+import io.capstan.etcd.call.KeyList;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
-import io.capstan.etcd.keyspace.Selection;
 import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.EtcdError;
-import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Kv.DeleteRangeRequest;
@@ -19,7 +18,6 @@ import io.capstan.etcd.message.Kv.RangeRequest;
 import io.capstan.etcd.message.Kv.RangeResponse;
 import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
-import io.capstan.etcd.message.Status;
 import io.capstan.etcd.space.Quota;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +26,6 @@ import java.util.function.Consumer;
 
 /// The service `KV`. It checks a request and its user's permissions, and passes it on as it came.
 record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota quota) {
-    /// The most that a node collects for one answer; a longer range is refused.
-    private static final long MAX_ANSWER_BYTES = 128 << 20;
 
     void range(Call call, RangeRequest request, Bytes encoded) {
         RequestChecks.range(request);
@@ -46,18 +42,27 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
                         return;
                     }
                     long revision = request.revision() > 0 ? request.revision() : answer.revision();
-                    collect(
-                            call,
-                            request,
-                            request.keys(),
-                            revision,
-                            new Selection(request),
-                            all -> call.reply(answer.revision(), all),
-                            status -> {
-                                if (status.is(EtcdError.COMPACTED) && request.revision() <= 0)
-                                    call.attempt(() -> range(call, request, encoded));
-                                else call.close(status);
-                            });
+                    new PagedRange(
+                                    keyspace,
+                                    call,
+                                    request,
+                                    revision,
+                                    all ->
+                                            call.reply(
+                                                    answer.revision(),
+                                                    new RangeResponse(
+                                                            null,
+                                                            List.of(),
+                                                            all.more(),
+                                                            all.count()),
+                                                    KeyList.ofRange(all.kvs())),
+                                    status -> {
+                                        if (status.is(EtcdError.COMPACTED)
+                                                && request.revision() <= 0)
+                                            call.attempt(() -> range(call, request, encoded));
+                                        else call.close(status);
+                                    })
+                            .read(request.keys());
                 }));
     }
 
@@ -69,48 +74,12 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
             boolean isSerializable,
             Consumer<Answer> then) {
         if (isSerializable)
-            keyspace.readNearby(keyspace.node().cluster(call.user()), step, request, then);
+            keyspace.readNearby(
+                    keyspace.node().cluster(call.user()),
+                    step,
+                    request,
+                    answer -> call.attempt(() -> then.accept(answer)));
         else keyspace.run(call, step, isShort, request, then);
-    }
-
-    /// Reads the rest of a range in pages, all at one revision.
-    private void collect(
-            Call call,
-            RangeRequest request,
-            Keys rest,
-            long revision,
-            Selection selection,
-            Consumer<RangeResponse> then,
-            Consumer<Status> failed) {
-        RangeRequest page =
-                selection.needsValues()
-                        ? RangeRequest.of(rest, 0, revision)
-                        : RangeRequest.count(rest, revision);
-        keyspace.run(
-                call,
-                Step.PAGE,
-                page,
-                answer -> {
-                    if (!answer.isDone()) {
-                        failed.accept(answer.status());
-                        return;
-                    }
-                    Answer.Page found = answer.as(Answer.Page.class);
-                    for (KeyValue kv : found.kvs()) if (selection.counts(kv)) selection.add(kv);
-                    if (selection.bytes() > MAX_ANSWER_BYTES)
-                        failed.accept(EtcdError.ANSWER_TOO_LARGE.status());
-                    else if (!found.more() || rest.isSingle())
-                        then.accept(selection.response(null));
-                    else if (!call.isClosed())
-                        collect(
-                                call,
-                                request,
-                                rest.from(found.rest()),
-                                revision,
-                                selection,
-                                then,
-                                failed);
-                });
     }
 
     void put(Call call, PutRequest request, Bytes encoded) {
@@ -148,22 +117,23 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
                 request.prevKv()
                         ? RangeRequest.of(request.keys(), 0, before)
                         : RangeRequest.count(request.keys(), before);
-        collect(
-                call,
-                deleted,
-                request.keys(),
-                before,
-                new Selection(deleted),
-                found ->
-                        keyspace.complete(
-                                call,
-                                opened,
-                                () ->
-                                        call.reply(
-                                                found.count() > 0 ? before + 1 : before,
-                                                new Kv.DeleteRangeResponse(
-                                                        null, found.count(), found.kvs()))),
-                _ -> call.close(EtcdError.TIMEOUT.status()));
+        new PagedRange(
+                        keyspace,
+                        call,
+                        deleted,
+                        before,
+                        found ->
+                                keyspace.complete(
+                                        call,
+                                        opened,
+                                        () ->
+                                                call.reply(
+                                                        found.count() > 0 ? before + 1 : before,
+                                                        new Kv.DeleteRangeResponse(
+                                                                null, found.count(), List.of()),
+                                                        KeyList.ofDeletion(found.kvs()))),
+                        _ -> call.close(EtcdError.TIMEOUT.status()))
+                .read(request.keys());
     }
 
     void txn(Call call, TxnRequest request, Bytes encoded) {

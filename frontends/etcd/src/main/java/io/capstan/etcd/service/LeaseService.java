@@ -11,12 +11,14 @@ import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Lease;
+import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.space.Quota;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The service `Lease`. To use, renew or revoke a lease, a user must be allowed to write all keys
@@ -39,14 +41,13 @@ record LeaseService(Keyspace keyspace, Access access, Quota quota) {
             then.run();
             return;
         }
-        keyspace.run(
-                call,
-                Step.TIME_TO_LIVE,
-                new Lease.TimeToLiveRequest(ids.next(), true),
+        Bytes request = Protobuf.encode(new Lease.TimeToLiveRequest(ids.next(), true));
+        Consumer<Answer> check =
                 call.then(answer -> {
                     requireForKeys(call, Privilege.WRITE, answer);
                     authorizeEach(call, ids, then);
-                }));
+                });
+        keyspace.runPatiently(call, Step.TIME_TO_LIVE, request, check);
     }
 
     private void requireForKeys(Call call, Privilege privilege, Answer timeToLive) {
@@ -158,10 +159,10 @@ record LeaseService(Keyspace keyspace, Access access, Quota quota) {
                     call,
                     List.of(renewal.lease.id()),
                     () ->
-                            keyspace.run(
+                            keyspace.runPatiently(
                                     call,
                                     Step.RENEW,
-                                    renewal.lease,
+                                    Protobuf.encode(renewal.lease),
                                     call.then(answer -> {
                                         renewal.answer = answer;
                                         advance();

@@ -106,7 +106,11 @@ public record Pages(Keyspace keyspace, LongSupplier residentBytes) {
         if (!keyspace.exists()) then.accept(true);
         else if (exchange.query().contains("serializable=true"))
             keyspace.readNearby(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
-        else if (keyspace.leader().isEmpty()) then.accept(false);
-        else keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
+        else
+            keyspace.checkLeader(hasLeader -> {
+                if (hasLeader)
+                    keyspace.run(keyspace.node().cluster(), Step.SUMMARY, Bytes.EMPTY, judge);
+                else then.accept(false);
+            });
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 /// Turns pages of changes into whole revisions. A revision that a page cuts waits for the next one.
 final class HistoryReader {
     private Place next;
+    private long partialBytes;
     private List<EncodedEvent> partial = new ArrayList<>();
 
     HistoryReader(long firstRevision) {
@@ -24,12 +25,18 @@ final class HistoryReader {
         return next.revision() - 1;
     }
 
+    /// The memory of the revision that waits for its next page.
+    long partialBytes() {
+        return partialBytes;
+    }
+
     List<Revision> add(Answer.Changes page) {
         List<Revision> whole = new ArrayList<>();
         for (Watch.Event each : page.events()) {
             EncodedEvent event = new EncodedEvent(each);
             closeBefore(event.kv().modRevision(), whole);
             partial.add(event);
+            partialBytes += event.bytes();
         }
         next = page.next();
         closeBefore(next.revision(), whole);
@@ -39,6 +46,7 @@ final class HistoryReader {
     private void closeBefore(long revision, List<Revision> whole) {
         if (partial.isEmpty() || partial.getFirst().kv().modRevision() >= revision) return;
         whole.add(new Revision(partial.getFirst().kv().modRevision(), partial));
+        partialBytes = 0;
         partial = new ArrayList<>();
     }
 }

@@ -80,7 +80,7 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         waiting = new ArrayList<>();
         isHandling = true;
         if (requests.size() >= MAX_WAITING_REQUESTS) call.exchange().pauseBody(false);
-        keyspace.run(
+        keyspace.runPatiently(
                 call,
                 Step.SUMMARY,
                 Bytes.EMPTY,
@@ -253,6 +253,11 @@ public final class WatchStream implements Method.Receiver<WatchRequest> {
         @Override
         protected void compacted(long revision) {
             cancel(0, revision, "");
+        }
+
+        @Override
+        protected boolean wantsPrevious() {
+            return request.prevKv();
         }
 
         @Override

@@ -34,10 +34,15 @@ public abstract class Watcher {
         return true;
     }
 
+    /// Whether it needs the values that changes have replaced.
+    protected boolean wantsPrevious() {
+        return false;
+    }
+
     /// `revision` is that of the last event or a later one.
     protected abstract void changed(List<EncodedEvent> events, long revision);
 
-    /// It has ended, because its next changes are gone.
+    /// It has ended, because its next changes are gone, or are too many for the node's memory.
     protected abstract void compacted(long revision);
 
     /// It is in step again.

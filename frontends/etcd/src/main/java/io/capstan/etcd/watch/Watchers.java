@@ -1,6 +1,7 @@
 package io.capstan.etcd.watch;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.memory.MemoryAccount;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.keyspace.Step;
@@ -31,6 +32,10 @@ public final class Watchers {
     /// Older revisions are forgotten.
     private static final long MAX_RECENT_BYTES = 8 << 20;
 
+    /// A watcher that would need more memory for one revision, or half of the node's budget, ends
+    /// as if that revision were compacted. Its client then reads the keys anew.
+    private static final long MAX_REVISION_BYTES = 240 << 20;
+
     /// More watchers wait for their turn to read.
     private static final int MAX_READING = 8;
 
@@ -42,7 +47,6 @@ public final class Watchers {
     private static final int CATCH_UP_BYTES = 256 << 10;
 
     private static final Duration WAIT = Duration.ofSeconds(1);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final Keyspace keyspace;
     private final WatcherIndex index = new WatcherIndex();
@@ -115,13 +119,15 @@ public final class Watchers {
                     if (!reader.equals(follower)) return;
                     if (answer.isDone()) followed(reader, answer);
                     else if (answer.kind() == Answer.Kind.BUSY) follow(reader);
-                    else keyspace.node().loop().schedule(RETRY_DELAY, () -> follow(reader));
+                    else keyspace.retryLater(() -> follow(reader));
                 });
     }
 
     private void followed(HistoryReader reader, Answer answer) {
         Answer.Changes page = answer.as(Answer.Changes.class);
-        if (page.compacted() != 0) {
+        // A deletion of any size is one revision. Each watcher reads its own part of a long one.
+        boolean isTooLong = reader.partialBytes() > MAX_RECENT_BYTES;
+        if (page.compacted() != 0 || isTooLong) {
             List<Watcher> all = index.all();
             for (Watcher each : all)
                 if (each.phase == Phase.IN_STEP) fallBehind(each, reader.revision() + 1);
@@ -261,23 +267,32 @@ public final class Watchers {
     private void read(Watcher watcher, HistoryReader reader) {
         Bytes request =
                 Protobuf.encode(
-                        new Answer.ChangesRequest(reader.next(), watcher.keys, true, false));
+                        new Answer.ChangesRequest(
+                                reader.next(), watcher.keys, watcher.wantsPrevious(), false));
+        MemoryAccount held = keyspace.node().memory().openAccount();
+        if (reader.partialBytes() > 0 && !held.tryTake(reader.partialBytes())) {
+            keyspace.retryLater(() -> endTurn(watcher));
+            return;
+        }
         keyspace.run(
                 keyspace.node().cluster(),
                 Step.CHANGES,
                 request,
                 answer -> {
+                    held.close();
                     if (watcher.phase == Phase.ENDED) endTurn(watcher);
                     else if (answer.isDone()) wasRead(watcher, reader, answer);
-                    else keyspace.node().loop().schedule(RETRY_DELAY, () -> endTurn(watcher));
+                    else keyspace.retryLater(() -> endTurn(watcher));
                 });
     }
 
     private void wasRead(Watcher watcher, HistoryReader reader, Answer answer) {
         Answer.Changes page = answer.as(Answer.Changes.class);
-        if (page.compacted() != 0) {
+        long maxBytes = Math.min(MAX_REVISION_BYTES, keyspace.node().memory().limitBytes() / 2);
+        if (page.compacted() != 0 || reader.partialBytes() > maxBytes) {
             remove(watcher);
-            watcher.compacted(page.compacted());
+            watcher.compacted(
+                    page.compacted() != 0 ? page.compacted() : reader.next().revision() + 1);
         } else {
             List<EncodedEvent> events =
                     reader.add(page).stream()

@@ -15,7 +15,11 @@ public record InsecureClient(GatewayLoop loop, String address, String localAddre
 
     @Override
     public void logIn(
-            String name, String password, Consumer<User> accepted, Consumer<String> refused) {
+            String name,
+            String password,
+            Consumer<User> accepted,
+            Consumer<String> refused,
+            Runnable busy) {
         loop.execute(() -> accepted.accept(new User(name)));
     }
 }

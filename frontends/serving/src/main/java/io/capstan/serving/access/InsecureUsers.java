@@ -49,7 +49,7 @@ public record InsecureUsers(GatewayLoop loop) implements Users {
 
     /// It could not be stored, so no password matches it.
     @Override
-    public void verifierOf(String password, Consumer<PasswordVerifier> then) {
+    public void verifierOf(String password, Consumer<PasswordVerifier> then, Runnable busy) {
         loop.execute(
                 () -> then.accept(new PasswordVerifier(0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)));
     }

@@ -17,5 +17,11 @@ public interface RemoteClient {
 
     /// Checks a password off the loop, with the node's limit on failed logins and its audit log.
     /// `refused` gets the reason. A node without security accepts everybody under the given name.
-    void logIn(String name, String password, Consumer<User> accepted, Consumer<String> refused);
+    /// `busy` runs if too many passwords wait to be checked; the client should then retry.
+    void logIn(
+            String name,
+            String password,
+            Consumer<User> accepted,
+            Consumer<String> refused,
+            Runnable busy);
 }

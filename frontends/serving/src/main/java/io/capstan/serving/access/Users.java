@@ -32,8 +32,8 @@ public interface Users {
     void changeRoles(
             User user, RemoteClient client, List<RoleChange> changes, Consumer<Outcome> then);
 
-    /// What to store for a password. It is computed off the loop.
-    void verifierOf(String password, Consumer<PasswordVerifier> then);
+    /// What to store for a password. It is computed off the loop, unless the node is too `busy`.
+    void verifierOf(String password, Consumer<PasswordVerifier> then, Runnable busy);
 
     /// The user and secret of an access key; empty if it is unknown or revoked.
     Optional<KeyOwner> accessKey(String id);

@@ -96,6 +96,12 @@ public final class GrpcCall {
         exchange.write(Bytes.wrap(framed));
     }
 
+    /// Begins a message, whose bytes the caller then writes to the exchange.
+    public void beginMessage(int length) {
+        start();
+        exchange.write(Bytes.ofLong(length).slice(Long.BYTES - PREFIX_BYTES, Long.BYTES));
+    }
+
     /// Sends the only or last message, and closes the call with `OK`.
     public void reply(Bytes message) {
         send(message);
