@@ -98,4 +98,16 @@ class StatementLimitsTest {
     private void assertOutOfMemory(String sql) {
         assertThat(db.outcome(sql)).as(sql).isEqualTo("53200");
     }
+
+    @Test
+    void aLongAmountIsRefusedAtOnce() {
+        TestDatabase session = new TestDatabase();
+
+        assertThat(session.outcome("select pg_size_bytes('1 a' || repeat(' ', 300000) || 'b')"))
+                .isEqualTo("22023");
+        assertThat(
+                        session.outcome(
+                                "select set_config('work_mem', repeat('1', 300000) || '!', true)"))
+                .isEqualTo("22023");
+    }
 }

@@ -26,13 +26,16 @@ record Amount(Unit unit, boolean whole, double min, double max) implements Setti
                     "([+-]?)(?:0[xX](\\p{XDigit}+)|((?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?))"
                             + "\\s*([a-zA-Z]*)");
 
+    /// A longer text is invalid; reading it would take quadratic time.
+    private static final int MAX_CHARACTERS = 400;
+
     /// C's `%g`, with which PostgreSQL prints fractions.
     private static final MathContext PRINTED_DIGITS = new MathContext(6);
 
     /// The amount in [#unit].
     double parse(SettingDefinition setting, String text) {
         Matcher matcher = AMOUNT.matcher(text.strip());
-        if (!matcher.matches()) throw setting.invalid(text);
+        if (matcher.regionEnd() > MAX_CHARACTERS || !matcher.matches()) throw setting.invalid(text);
         double amount = number(matcher);
         if (!matcher.group(4).isEmpty()) amount = convert(amount, matcher.group(4), setting, text);
         if (whole) amount = Math.rint(amount);
