@@ -295,7 +295,8 @@ final class StreamOperations {
                                     throw new ApiException(
                                             ErrorType.EXPIRED_ITERATOR,
                                             "Iterator expired. The table was restored or recovered since");
-                                List<StreamRecord> records = page.records();
+                                List<StreamRecord> records =
+                                        call.memory().holdFirst(page.records());
                                 Json.Obj answer =
                                         new Json.Obj()
                                                 .put(

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.Outcome;
+import io.capstan.dynamo.program.StreamRecord;
 import io.capstan.dynamo.program.WriteResult;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.Item;
@@ -11,6 +12,7 @@ import io.capstan.dynamo.value.Value;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.json.library.JsonText;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,16 @@ public record RequestMemory(MemoryAccount account) {
             case WriteResult.ConditionFailed failed -> tryHold(failed.actual());
             case WriteResult.Invalid _ -> true;
         };
+    }
+
+    /// As many of the records as there is memory for. Throws if that is none of them.
+    public List<StreamRecord> holdFirst(List<StreamRecord> records) {
+        List<StreamRecord> held =
+                records.stream()
+                        .takeWhile(each -> tryHold(each.before()) && tryHold(each.after()))
+                        .toList();
+        if (held.isEmpty() && !records.isEmpty()) throw refusal();
+        return held;
     }
 
     /// A write that has taken effect must not look refused.
