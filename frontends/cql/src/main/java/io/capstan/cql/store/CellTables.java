@@ -199,14 +199,11 @@ record CellTables(TableRequests requests) {
         for (TableEntry table : view().tables("cql.")) {
             Optional<DeclaredReplicas> declared = view().declaredReplicas(table.id());
             Optional<TableEntry> registers = view().table(registersOf(table.name()));
-            if (declared.isPresent()
-                    && registers.isPresent()
-                    && !declared.equals(view().declaredReplicas(registers.get().id())))
-                steps.add(
-                        place(
-                                registers.get(),
-                                DeclaredReplicas.OPTION,
-                                declared.get().optionValue()));
+            if (declared.isEmpty() || registers.isEmpty()) continue;
+Optional<DeclaredReplicas> present = view().declaredReplicas(registers.get().id());
+// Earlier versions confined them to the regions that their table happened to be in.
+if (present.isEmpty() && declared.get().byRegion().isEmpty()) steps.add(place(registers.get(), Placement.PLACES, "none"));
+if (!present.equals(declared)) steps.add(place(registers.get(), DeclaredReplicas.OPTION, declared.get().optionValue()));
         }
         administer(steps.iterator(), _ -> then.run());
     }
