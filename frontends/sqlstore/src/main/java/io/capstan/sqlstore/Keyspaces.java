@@ -186,18 +186,20 @@ public final class Keyspaces {
         table.scan(Bytes.EMPTY, Bytes.wrap(new byte[1]), _ -> {});
         return switch (protocols.guarantees(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees guarantees) ->
-                    GuaranteeCard.format(name, guarantees) + (placement.isNone() ? declaredLine(table) : "");
+                    GuaranteeCard.format(name, guarantees)
+                            + (placement.isNone() ? declaredLine(table) : "");
             case ParseResult.Invalid<Guarantees>(String message) -> message;
         };
     }
 
     /// The lines about a placement have it too.
-private String declaredLine(Table table) {
-if (table.policy().replicas() >= DeclaredReplicas.DEFAULT.total()) return "";
-return ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table.entry(), protocols).declaredLine();
-}
+    private String declaredLine(Table table) {
+        if (table.policy().replicas() >= DeclaredReplicas.DEFAULT.total()) return "";
+        return ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table.entry(), protocols)
+                .declaredLine();
+    }
 
-/// In a cluster of one or two nodes, the default is a replica on each.
+    /// In a cluster of one or two nodes, the default is a replica on each.
     private TablePolicy policy(Map<String, String> options) {
         TreeMap<String, String> all = new TreeMap<>(options);
         if (!all.containsKey("replicas")) {

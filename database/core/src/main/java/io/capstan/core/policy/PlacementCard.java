@@ -57,17 +57,17 @@ public record PlacementCard(
 
     /// Each after a newline; empty for a table that is as declared in a cluster without localities.
     public String lines() {
-return declaredLine() + localityLines();
-}
+        return declaredLine() + localityLines();
+    }
 
-/// The first of the [#lines].
-public String declaredLine() {
+    /// The first of the [#lines].
+    public String declaredLine() {
         return difference()
-                        .or(() ->
-                                declared.filter(its -> !its.byRegion().isEmpty())
-                                        .map(DeclaredReplicas::toString))
-                        .map(text -> "\n" + GuaranteeCard.line("declared", text))
-                        .orElse("");
+                .or(() ->
+                        declared.filter(its -> !its.byRegion().isEmpty())
+                                .map(DeclaredReplicas::toString))
+                .map(text -> "\n" + GuaranteeCard.line("declared", text))
+                .orElse("");
     }
 
     private Optional<String> difference() {

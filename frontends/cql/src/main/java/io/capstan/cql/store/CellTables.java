@@ -200,10 +200,16 @@ record CellTables(TableRequests requests) {
             Optional<DeclaredReplicas> declared = view().declaredReplicas(table.id());
             Optional<TableEntry> registers = view().table(registersOf(table.name()));
             if (declared.isEmpty() || registers.isEmpty()) continue;
-Optional<DeclaredReplicas> present = view().declaredReplicas(registers.get().id());
-// Earlier versions confined them to the regions that their table happened to be in.
-if (present.isEmpty() && declared.get().byRegion().isEmpty()) steps.add(place(registers.get(), Placement.PLACES, "none"));
-if (!present.equals(declared)) steps.add(place(registers.get(), DeclaredReplicas.OPTION, declared.get().optionValue()));
+            Optional<DeclaredReplicas> present = view().declaredReplicas(registers.get().id());
+            // Earlier versions confined them to the regions that their table happened to be in.
+            if (present.isEmpty() && declared.get().byRegion().isEmpty())
+                steps.add(place(registers.get(), Placement.PLACES, "none"));
+            if (!present.equals(declared))
+                steps.add(
+                        place(
+                                registers.get(),
+                                DeclaredReplicas.OPTION,
+                                declared.get().optionValue()));
         }
         administer(steps.iterator(), _ -> then.run());
     }
