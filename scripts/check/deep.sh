@@ -30,6 +30,7 @@ pure-tests thoroughly pure_tests
 balancer-model balancer_model
 determinism determinism
 scenarios scenarios
+operations long_simulation sim operator --table --page docs/testing/operator.md
 lint lint_all
 format format
 END

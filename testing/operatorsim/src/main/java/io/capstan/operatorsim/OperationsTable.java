@@ -80,6 +80,12 @@ public final class OperationsTable {
 
     /// Without the advice, and without what differs from run to run.
     private static String general(String reason) {
-        return reason;
+        return reason.replaceFirst("^CAP-\\d+: ", "")
+                .replaceFirst(";.*", "")
+                .replaceAll(
+                        "(table )?'?[\\w.-]*(orders|sql\\.|cql[.-]|dynamodb[.-]|etcd\\.)[\\w.-]*'?",
+                        "the table")
+                .replaceAll("\\bn\\d+\\b", "a node")
+                .replaceAll("\\bs\\d+\\b", "S");
     }
 }

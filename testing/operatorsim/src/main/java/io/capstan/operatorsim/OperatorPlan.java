@@ -114,6 +114,6 @@ public record OperatorPlan(List<Kind> kinds, boolean isTour) implements Operator
                 .runShardProgramsWith(
                         run.world().shardPrograms().limitedTo(new WorkLimits(divisor)));
         return new SimulatedOperator(
-                new Subject(run, kindOf(run.config())), forgetReplicas, isTour);
+                new Subject(run, kindOf(run.config()), isTour), forgetReplicas);
     }
 }

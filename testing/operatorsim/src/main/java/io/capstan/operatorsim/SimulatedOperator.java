@@ -25,9 +25,9 @@ final class SimulatedOperator implements Operator {
     private final Randomness random;
     private final boolean isTour;
 
-    SimulatedOperator(Subject subject, Runnable forgetReplicas, boolean isTour) {
+    SimulatedOperator(Subject subject, Runnable forgetReplicas) {
         this.subject = subject;
-        this.isTour = isTour;
+        isTour = subject.isTour;
         cluster = subject.cluster;
         random = cluster.random.stream("actions");
         nodes = new NodeActions(subject);
@@ -51,14 +51,15 @@ final class SimulatedOperator implements Operator {
     private void build() {
         nodes.found();
         perform(Action.GROW);
-        if (mayBreakHistoryEarly()) choose(Action.RECOVER, Action.RESTORE).forEach(this::perform);
+        if (!sharesHistory()) choose(Action.RECOVER, Action.RESTORE).forEach(this::perform);
         perform(Action.ADD_REGION);
         cluster.setShared(true);
+        if (sharesHistory()) subject.clients.mirror().setCompacted(true);
     }
 
-    /// The workload `etcd` watches the keyspace from its first revision.
-    private boolean mayBreakHistoryEarly() {
-        return !subject.kind.workload().equals(EtcdPlan.NAME);
+    /// The workload `etcd` watches the keyspace from its first revision, and compacts it.
+    private boolean sharesHistory() {
+        return subject.kind.workload().equals(EtcdPlan.NAME);
     }
 
     /// The workload's last checks need a cluster at rest.
@@ -90,12 +91,21 @@ final class SimulatedOperator implements Operator {
         cluster.setShared(false);
         cluster.set("balancing=on");
         subject.clients.audit("after the workload");
+        subject.clients.mirror().setCompacted(false);
         subject.awaitReplicas();
-        (isTour && mayBreakHistoryEarly()
-                        ? choose(Action.REPLACE, Action.FULL_DISK)
-                        : choose(Action.REPLACE, Action.FULL_DISK, Action.RESTORE, Action.RECOVER))
+        (isTour && !sharesHistory()
+                        ? choose(Action.REPLACE, Action.FULL_DISK, Action.UNDO)
+                        : choose(
+                                Action.REPLACE,
+                                Action.FULL_DISK,
+                                Action.UNDO,
+                                Action.RESTORE,
+                                Action.RECOVER))
                 .forEach(this::perform);
-        choose(Action.TTL).forEach(this::perform);
+        for (Action ttl : choose(Action.TTL)) {
+            perform(ttl);
+            if (!isTour && random.chance(0.3)) perform(Action.COPY);
+        }
         perform(Action.NEW_CLUSTER);
     }
 
@@ -117,7 +127,7 @@ final class SimulatedOperator implements Operator {
                             case ADD_REGION -> nodes.addRegion();
                             case DRAIN -> nodes.drain();
                             case HEAL -> nodes.heal();
-                            case REPLACE -> nodes.replace();
+                            case REPLACE -> tables.duringJob(nodes::replace);
                             case SPLIT -> tables.split();
                             case ALTER -> tables.alter();
                             case REPLICAS -> tables.changeReplicas();
@@ -125,9 +135,10 @@ final class SimulatedOperator implements Operator {
                             case COPY -> tables.copy();
                             case BACKUP -> backups.backUp();
                             case NODE_DOWN -> backups.backUpWithNodeDown();
-                            case RESTORE -> backups.restore();
-                            case RECOVER -> recoveries.recover();
-                            case FULL_DISK -> tables.fillDisks();
+                            case RESTORE -> tables.duringJob(backups::restore);
+                            case UNDO -> backups.undo();
+                            case RECOVER -> tables.duringJob(recoveries::recover);
+                            case FULL_DISK -> tables.duringJob(tables::fillDisks);
                             case NEW_CLUSTER -> backups.moveToNewCluster();
                         });
     }

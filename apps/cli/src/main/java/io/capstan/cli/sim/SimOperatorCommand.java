@@ -22,8 +22,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -84,6 +86,14 @@ final class SimOperatorCommand implements Callable<Integer> {
             description = "Seeds to run in parallel (default: the number of processors).")
     private int jobs = Runtime.getRuntime().availableProcessors();
 
+    /// `sim campaigns` passes these to every campaign. This one neither shrinks nor counts
+    /// operations.
+    @SuppressWarnings("UnusedVariable")
+    @Option(
+            names = {"--no-shrink", "--no-coverage"},
+            hidden = true)
+    private boolean[] ignored = {};
+
     @Override
     public Integer call() {
         if (jobs < 1) throw usageError("--jobs must be at least 1");
@@ -98,9 +108,17 @@ final class SimOperatorCommand implements Callable<Integer> {
             runs.forEach(
                     run -> pending.add(CompletableFuture.supplyAsync(() -> simulate(run), pool)));
             for (Run run : runs) {
-                SeedRun ended = pending.remove().join();
-                table.add(ended.result());
-                if (!report(run, ended)) failed++;
+                Optional<String> problem = await(run, pending.remove(), table);
+                if (problem.isEmpty()) continue;
+                failed++;
+                print(
+                        problem.get().indent(2)
+                                + "  ./capstan sim operator --kind "
+                                + run.kind().name()
+                                + " --seeds "
+                                + run.seed()
+                                + (makesTable ? " --table" : "")
+                                + " --trace");
             }
         }
         print(
@@ -145,24 +163,23 @@ final class SimOperatorCommand implements Callable<Integer> {
                         lines));
     }
 
-    /// Returns whether the run has passed.
-    private boolean report(Run run, SeedRun ended) {
-        print(TextReport.line(ended) + "  " + run.kind().name());
-        Optional<String> problem =
-                ended.result()
-                        .violation()
-                        .map(found -> "violates " + found.invariant() + ": " + found.explanation())
-                        .or(ended.result()::unknown);
-        problem.ifPresent(text ->
-                print(
-                        text.indent(2)
-                                + "  ./capstan sim operator --kind "
-                                + run.kind().name()
-                                + " --seeds "
-                                + run.seed()
-                                + (makesTable ? " --table" : "")
-                                + " --trace"));
-        return problem.isEmpty();
+    /// Returns why the run has failed.
+    private Optional<String> await(
+            Run run, CompletableFuture<SeedRun> pending, OperationsTable table) {
+        try {
+            SeedRun ended = pending.join();
+            table.add(ended.result());
+            print(TextReport.line(ended) + "  " + run.kind().name());
+            return ended.result()
+                    .violation()
+                    .map(found -> "violates " + found.invariant() + ": " + found.explanation())
+                    .or(ended.result()::unknown);
+        } catch (CompletionException _) {
+            Throwable thrown = pending.exceptionNow();
+            print("seed " + run.seed() + " has thrown  " + run.kind().name());
+            return Optional.of(
+                    thrown + " at " + Stream.of(thrown.getStackTrace()).limit(8).toList());
+        }
     }
 
     private boolean show(OperationsTable table) {

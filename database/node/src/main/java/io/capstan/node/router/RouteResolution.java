@@ -1,11 +1,13 @@
 package io.capstan.node.router;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
@@ -47,6 +49,11 @@ sealed interface RouteResolution {
                     : new Invalid(ofCopy);
         if (!request.shard().isNone()) return resolveShard(request, catalog);
         SortedMap<Bytes, ShardDescriptor> shards = catalog.shardsOf(request.table());
+        // A feed must outlast a node that has not heard of its table yet.
+        if (shards.isEmpty()
+                && request.operation() instanceof FeedPoll
+                && isNewerThan(catalog, request.table()))
+            return resolveRoutingKey(Bytes.EMPTY, request, catalog);
         if (shards.isEmpty()) return new NotInCatalog(unknownTable(request, catalog));
         return switch (request.operation()) {
             case Query.Scan scan -> resolveScan(scan, request, shards, catalog);
@@ -68,6 +75,12 @@ sealed interface RouteResolution {
                                     ErrorCode.MALFORMED,
                                     "an operation on a shard must name the shard"));
         };
+    }
+
+    private static boolean isNewerThan(Catalog catalog, TableId table) {
+        return catalog.row(CatalogKeys.NEXT_TABLE)
+                .map(next -> table.value() >= next.longAt(0))
+                .orElse(true);
     }
 
     private static RouteResolution resolveShard(Request request, Catalog catalog) {

@@ -6,6 +6,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.cql.store.Level;
 import io.capstan.sim.gateway.TcpClient;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,8 @@ public final class CqlCall {
     private static @Nullable Long number(WireReader body) {
         int length = body.i32();
         if (length < 0) return null;
+        // Of a longer value it only matters whether it equals another.
+        if (length > Long.BYTES) return (long) Arrays.hashCode(body.raw(length).toArray());
         long value = 0;
         for (int i = 0; i < length; i++) value = value << Byte.SIZE | body.u8();
         return value;

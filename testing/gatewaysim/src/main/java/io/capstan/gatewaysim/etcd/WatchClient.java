@@ -100,7 +100,7 @@ final class WatchClient {
 
     private void received(HttpCall call, WatchResponse message, long answeredAtStart) {
         long revision = Header.revisionOf(message.header());
-        if (call.isOver()) return;
+        if (call.isOver() || isStopped) return;
         if (message.created()) {
             check(
                     revision >= answeredAtStart,

@@ -22,11 +22,19 @@ public interface Application {
 
     void delete(int key);
 
+    default void deleteToFreeSpace(int key) {
+        delete(key);
+    }
+
     /// All rows, at a level that includes acknowledged writes if the table has one.
     SortedMap<Integer, Item> read();
 
     /// Removes the table with its rows.
     void drop();
+
+    default boolean reusesDeletedKeys() {
+        return true;
+    }
 
     default boolean hasExpiry() {
         return true;
@@ -62,6 +70,12 @@ public interface Application {
 
     /// The region `us` has got its first node.
     default void regionAdded() {}
+
+    /// Keeps the token of the last write. The result checks that a session with it finds that
+    /// write, or is refused.
+    default Runnable saveSession() {
+        return () -> {};
+    }
 
     /// Does what the manual asks of its owner after `capstan recover`.
     default void repairAfterRecovery() {}

@@ -36,7 +36,7 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
         execute("CREATE INDEX IF NOT EXISTS ON #.t (g)");
     }
 
-    private String replication(int total) {
+    String replication(int total) {
         StringBuilder text =
                 new StringBuilder(
                         regions.isEmpty()
@@ -90,6 +90,12 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
         write(key, "DELETE FROM #.t WHERE k = " + key);
     }
 
+    /// A condition or a logged batch would have to store a record first.
+    @Override
+    public void deleteToFreeSpace(int key) {
+        execute("DELETE FROM #.t WHERE k = " + key);
+    }
+
     private void write(int key, String statement) {
         execute(
                 switch (key % 3) {
@@ -124,7 +130,7 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
         return List.of(values);
     }
 
-    private static long at(List<@Nullable Long> row, int column) {
+    static long at(List<? extends @Nullable Long> row, int column) {
         return Objects.requireNonNull(row.get(column));
     }
 
@@ -136,7 +142,7 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
                 .map(table -> table.split("\\.", -1)[2])
                 .distinct()
                 .sorted()
-                .map(table -> table + " " + execute("SELECT * FROM k." + table))
+                .map(table -> table + " " + execute("SELECT JSON * FROM k." + table))
                 .toList();
     }
 
@@ -146,7 +152,7 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
     }
 
     /// `#` stands for the keyspace.
-    private List<List<@Nullable Long>> execute(String statement) {
+    List<List<@Nullable Long>> execute(String statement) {
         GatewayNodes gateways =
                 cluster.gateways(
                         GatewayKind.CQL,

@@ -8,4 +8,9 @@ public interface Follower {
     /// Applies the changes that are there now; the first call begins with all rows. Returns the
     /// product's reason if that refuses to continue from the position.
     Optional<String> advance(SortedMap<Integer, Long> mirror);
+
+    /// Whether its position is a time, and nothing that the product has issued.
+    default boolean keepsOnlyTime() {
+        return false;
+    }
 }

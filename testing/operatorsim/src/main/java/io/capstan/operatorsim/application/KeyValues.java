@@ -1,6 +1,8 @@
 package io.capstan.operatorsim.application;
 
 import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.Directories;
 import io.capstan.client.net.Table;
@@ -13,23 +15,30 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.node.Protocols;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Refusal;
+import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.CampaignOverrides;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// A table of the Java client.
 class KeyValues implements Application {
     final Cluster cluster;
     final String name;
     private final String options;
+    private Runnable sessionCheck = () -> {};
+    private final Set<Integer> deletedKeys = new TreeSet<>();
 
     KeyValues(Cluster cluster, String name, String options) {
         this.cluster = cluster;
@@ -55,9 +64,9 @@ class KeyValues implements Application {
         SortedMap<String, String> all = CampaignOverrides.parseOptions(options);
         if (!all.containsKey("partitioning")) all.put("shards", "2");
         boolean isAlone = cluster.machines.all().size() == 1;
-        if (isAlone) all.put("replicas", "1");
+        if (isAlone && !DirectoryOptions.namesDirectory(all)) all.put("replicas", "1");
         cluster.run(client -> {
-            if (DirectoryOptions.namesDirectory(all)) new Directories(client).create(table, all);
+            if (DirectoryOptions.namesDirectory(all)) createDirectory(client, table, all);
             else if (isAlone)
                 new ClusterJobs(client)
                         .createGrowing(new AdminOperation.CreateTable(table, policyOf(all)));
@@ -65,11 +74,28 @@ class KeyValues implements Application {
         });
     }
 
+    private static void createDirectory(
+            CapstanClient client, String table, Map<String, String> options) {
+        try {
+            new Directories(client).create(table, options);
+        } catch (CapstanException error) {
+            if (client.nodes().size() == 1
+                    && error.code().equals(Optional.of(ErrorCode.NOT_ENOUGH_NODES)))
+                throw new Refusal(String.valueOf(error.getMessage()));
+            throw error;
+        }
+    }
+
     private static TablePolicy policyOf(Map<String, String> options) {
         return switch (Protocols.REGISTRY.parse(options)) {
             case PolicyCheck.Accepted accepted -> accepted.policy();
             case PolicyCheck.Refused refused -> throw new Refusal(refused.reason());
         };
+    }
+
+    @Override
+    public Map<String, Integer> replicasByRegion(int total) {
+        return options.contains("region=eu") ? Map.of("eu", total) : Map.of();
     }
 
     @Override
@@ -85,16 +111,53 @@ class KeyValues implements Application {
             if (hasSiblings())
                 table.put(bytes(key), bytes(value), table.siblings(bytes(key)).context());
             else table.put(bytes(key), bytes(value));
+            String token = client.exportSession();
+            if (ttlSeconds == 0) sessionCheck = () -> requireInSession(token, key, value);
         });
     }
 
     @Override
     public void delete(int key) {
+        deletedKeys.add(key);
         cluster.run(client -> {
             Table table = client.table(name);
             if (hasSiblings()) table.delete(bytes(key), table.siblings(bytes(key)).context());
             else table.delete(bytes(key));
         });
+    }
+
+    @Override
+    public Runnable saveSession() {
+        return sessionCheck;
+    }
+
+    private void requireInSession(String token, int key, long value) {
+        if (deletedKeys.contains(key)) return;
+        try {
+            cluster.run(client -> {
+                Table table = client.table(name);
+                client.importSession(token);
+                try {
+                    List<Bytes> found =
+                            table.siblings(bytes(key), ReadOptions.at(Consistency.READ_YOUR_WRITES))
+                                    .values();
+                    cluster.threads.require(
+                            found.stream().anyMatch(each -> number(each) >= value),
+                            ViolationCollector.LEVELS,
+                            () ->
+                                    "a session has written "
+                                            + value
+                                            + " to key "
+                                            + key
+                                            + ", and reads "
+                                            + found);
+                } catch (CapstanException refusal) {
+                    cluster.threads.trace("is refused its session: " + refusal.getMessage());
+                }
+            });
+        } finally {
+            cluster.endSessions();
+        }
     }
 
     private boolean hasSiblings() {
@@ -113,7 +176,7 @@ class KeyValues implements Application {
             Table table = client.table(tableName);
             TableId id = table.id();
             ReadOptions level =
-                    table.policy().has(Trait.LINEARIZABLE) && table.policy().has(Trait.ONE_ORDER)
+                    table.policy().has(Trait.LINEARIZABLE)
                             ? ReadOptions.at(Consistency.LINEARIZABLE)
                             : ReadOptions.at(Consistency.EVENTUAL);
             table.scan(

@@ -72,6 +72,14 @@ public record Kind(
                                     new KeyValues(cluster, table, "partitioning=range")),
                     beside(
                             "transactions",
+                            "directory",
+                            (cluster, table) ->
+                                    new KeyValues(
+                                            cluster,
+                                            table,
+                                            "partitioning=directory,placement=region=eu")),
+                    beside(
+                            "transactions",
                             "transactions",
                             (cluster, table) -> new TablePair(cluster, table, "")),
                     beside(
@@ -95,6 +103,10 @@ public record Kind(
                             "cql",
                             "cql-two-regions",
                             (cluster, table) -> new CqlTable(cluster, table, "eu,us")),
+                    beside(
+                            "cql",
+                            "cql-counters",
+                            (cluster, table) -> new CqlCounters(new CqlTable(cluster, table, ""))),
                     beside(
                             "dynamodb",
                             "dynamodb",

@@ -76,6 +76,11 @@ public final class Cluster {
     /// Commands that run are ended, because they may rely on the former value.
     public void setShared(boolean shared) {
         isShared = shared;
+        endSessions();
+    }
+
+    /// Later commands get new clients.
+    public void endSessions() {
         endProcesses(_ -> true);
     }
 

@@ -1,8 +1,10 @@
 package io.capstan.operatorsim.cluster;
 
 import io.capstan.core.locality.Locality;
+import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
+import java.time.Duration;
 import java.util.List;
 
 /// The machines of a cluster. The fourth is in the region `us`, and all others are in `eu`.
@@ -12,12 +14,18 @@ public final class Machines {
     /// Nodes refuse writes with less free space.
     public static final long KEEP_FREE_BYTES = 16 << 20;
 
+    /// With fewer heartbeats than usual, which would be most events of these long and quiet runs.
+    private static final LivenessOptions LIVENESS =
+            new LivenessOptions(
+                    Duration.ofMillis(300), Duration.ofSeconds(1), Duration.ofSeconds(2));
+
     private final World world;
     private int joined = 1;
 
     Machines(World world) {
         this.world = world;
         world.useNewestVersion();
+        world.setLiveness(LIVENESS);
         world.letClientsFollowPlaces();
         world.setLocalities(place -> new Locality(regionOf(place), "z" + place));
     }

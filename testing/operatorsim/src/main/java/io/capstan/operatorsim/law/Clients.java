@@ -38,13 +38,14 @@ public final class Clients {
     private final List<Runnable> running = new ArrayList<>();
     private boolean isStopping;
     private long lastValue;
+    private int keyWithTableTtl;
 
     public Clients(Cluster cluster, Application application, Kind.Promise promise) {
         threads = cluster.threads;
         random = cluster.random.stream("clients");
         this.application = application;
         this.promise = promise;
-        mirror = new Mirror(threads, application);
+        mirror = new Mirror(threads, application, promise == Kind.Promise.NONE);
     }
 
     public Mirror mirror() {
@@ -81,8 +82,9 @@ public final class Clients {
     }
 
     public void write() {
-        List<Integer> keys = history.settledKeys(threads.nowMillis());
-        if (random.below(HOT_KEYS) >= keys.size()) insert();
+        List<Integer> keys =
+                history.settledKeys(threads.nowMillis(), application.reusesDeletedKeys());
+        if (keyWithTableTtl > 0 || random.below(HOT_KEYS) >= keys.size()) insert();
         else write(random.pick(keys), random.chance(0.25) ? WriteHistory.ABSENT : ++lastValue, 0);
     }
 
@@ -184,12 +186,20 @@ public final class Clients {
                 () ->
                         read().forEach((key, item) ->
                                 Failure.unless(
-                                        !history.hasTtl(key, item, SHORT_TTL_SECONDS),
+                                        key != keyWithTableTtl
+                                                && !history.hasTtl(key, item, SHORT_TTL_SECONDS),
                                         () -> "key " + key + " still is " + item)));
     }
 
+    /// From now on the earlier rows are left alone, to show that they stay.
     public void tableGetsTtl() {
         history.tableGetsTtl(threads.nowMillis());
+        threads.retry(
+                "a write",
+                () -> {
+                    keyWithTableTtl = history.newKey();
+                    write(keyWithTableTtl, ++lastValue, 0);
+                });
     }
 
     /// A restore or recovery has taken each key back to a state that it had between these times.

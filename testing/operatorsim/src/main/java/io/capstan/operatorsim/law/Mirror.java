@@ -19,11 +19,14 @@ public final class Mirror {
     private final Threads threads;
     private final Application application;
     private final SortedMap<Integer, Long> rows = new TreeMap<>();
+    private final boolean isLossy;
     private Optional<Follower> follower;
     private boolean mayBeRefused;
     private boolean isHistoryBreaking;
+    private boolean isCompacted;
 
-    Mirror(Threads threads, Application application) {
+    Mirror(Threads threads, Application application, boolean isLossy) {
+        this.isLossy = isLossy;
         this.threads = threads;
         this.application = application;
         follower = application.follower();
@@ -39,6 +42,16 @@ public final class Mirror {
         mayBeRefused = true;
     }
 
+    /// Whether other clients may remove the history that the follower needs.
+    public void setCompacted(boolean mayBe) {
+        isCompacted = mayBe;
+    }
+
+    /// The table was created anew. A mere time says nothing about that, so its owner must know.
+    public void tableIsNew() {
+        if (follower.filter(Follower::keepsOnlyTime).isPresent()) restart();
+    }
+
     /// Empty if the table offers no changes.
     public Optional<SortedMap<Integer, Long>> advance() {
         try {
@@ -51,12 +64,16 @@ public final class Mirror {
 
     private void beginAnew(String refusal) {
         threads.require(
-                mayBeRefused,
+                mayBeRefused || isCompacted || isLossy,
                 ViolationCollector.FEED,
                 () -> "a follower was refused although the history is whole: " + refusal);
         mayBeRefused = isHistoryBreaking;
+        restart();
+        throw new Failure("the follower begins anew: " + refusal);
+    }
+
+    private void restart() {
         rows.clear();
         follower = application.follower();
-        throw new Failure("the follower begins anew: " + refusal);
     }
 }

@@ -83,12 +83,13 @@ final class WriteHistory {
     }
 
     /// The keys that may be written now.
-    List<Integer> settledKeys(long now) {
+    List<Integer> settledKeys(long now, boolean withDeleted) {
         return byKey.values().stream()
                 .map(List::getLast)
                 .filter(last ->
                         !inDoubt.contains(last.key)
                                 && last.ttlSeconds == 0
+                                && (withDeleted || last.value != ABSENT)
                                 && last.acknowledged + SLACK_MILLIS < now)
                 .map(last -> last.key)
                 .toList();

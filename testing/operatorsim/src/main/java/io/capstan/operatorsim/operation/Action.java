@@ -17,6 +17,7 @@ public enum Action {
     BACKUP,
     NODE_DOWN,
     RESTORE,
+    UNDO,
     RECOVER,
     FULL_DISK,
     NEW_CLUSTER;

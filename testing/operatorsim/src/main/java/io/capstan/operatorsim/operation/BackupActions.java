@@ -16,17 +16,21 @@ import io.capstan.node.Protocols;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
+import io.capstan.operatorsim.cluster.Refusal;
 import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.operatorsim.law.Clients;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.program.MemoryLocation;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs the product's jobs for backups and restores. Each action returns whether it has taken
@@ -34,6 +38,10 @@ import java.util.stream.Stream;
 public final class BackupActions {
     /// Each key has a state in it that it had between the two times.
     private record Backup(Manifest manifest, long fromMillis, long toMillis) {}
+
+    private static final Pattern ADVICE_TO_DROP =
+            Pattern.compile("table (\\S+) exists, .*; drop it");
+    private static final long CLOCK_MARGIN_MILLIS = 1_000;
 
     /// A setting without effect, which must reach the new cluster.
     private static final long SPLIT_LOAD = 4_321;
@@ -108,25 +116,71 @@ public final class BackupActions {
     }
 
     /// Takes the application back to one of the backups.
-    public boolean restore() {
+    public boolean restore(Runnable beginJob) {
         if (restorable.isEmpty()) save();
         Backup backup = subject.random.pick(restorable);
         moveOn();
+        beginJob.run();
+        restoreInPlace(backup);
+        if (subject.hasChangedReplicas) subject.declareReplicas(subject.kind.replicas());
+        resumeFrom(backup, "after a restore");
+        return true;
+    }
+
+    /// Takes the application back by a few seconds, from the old versions of its rows.
+    public boolean undo() {
+        threads.sleep(CLOCK_MARGIN_MILLIS);
+        long at = threads.nowMillis();
+        threads.sleep(CLOCK_MARGIN_MILLIS);
+        moveOn();
+        List<String> notices = new ArrayList<>();
+        var selection =
+                new TableSelection(
+                        groupsIn(
+                                subject.tables().stream()
+                                        .map(table ->
+                                                SavedTable.empty(table.name(), table.policy()))
+                                        .toList()));
+        Manifest past =
+                threads.get(
+                        "a backup of the past",
+                        () ->
+                                cluster.call(process ->
+                                        new BackupJob(
+                                                        process.client(),
+                                                        files,
+                                                        new Progress(0, notices::add))
+                                                .run(
+                                                        selection,
+                                                        Optional.empty(),
+                                                        Optional.of(Instant.ofEpochMilli(at)))));
+        for (String notice : notices)
+            if (notice.contains("as it is now")) throw new Refusal(notice);
+        var backup = new Backup(past, at - CLOCK_MARGIN_MILLIS, at + CLOCK_MARGIN_MILLIS);
+        restoreInPlace(backup);
+        resumeFrom(backup, "after going back in time");
+        return true;
+    }
+
+    /// The names by which a user selects the application's tables.
+    private List<String> groupsIn(List<SavedTable> saved) {
+        return saved.stream()
+                .filter(table -> subject.application.uses(table.name()))
+                .map(SavedTable::groupName)
+                .map(TableSelection::nameFor)
+                .distinct()
+                .toList();
+    }
+
+    private void restoreInPlace(Backup backup) {
         List<SavedTable> saved = backup.manifest().tables();
-        List<String> groups =
-                saved.stream()
-                        .filter(table -> subject.application.uses(table.name()))
-                        .map(SavedTable::groupName)
-                        .map(TableSelection::nameFor)
-                        .toList();
+        List<String> groups = groupsIn(saved);
         subject.perhapsCrashWithin(1_000);
         restore(
                 saved.stream()
                         .filter(table -> groups.contains(TableSelection.nameFor(table.groupName())))
                         .toList(),
                 true);
-        resumeFrom(backup, "after a restore");
-        return true;
     }
 
     void forgetBackups() {
@@ -151,7 +205,8 @@ public final class BackupActions {
                         Protocols.REGISTRY);
         threads.retry(
                 "a restore",
-                () ->
+                () -> {
+                    try {
                         cluster.run(client ->
                                 RestoreJob.prepare(
                                                 client,
@@ -159,7 +214,19 @@ public final class BackupActions {
                                                 tables,
                                                 options,
                                                 new Progress(0, threads::trace))
-                                        .run()));
+                                        .run());
+                    } catch (Failure failure) {
+                        dropIfAdvised(failure);
+                        throw failure;
+                    }
+                });
+    }
+
+    private void dropIfAdvised(Failure failure) {
+        Matcher advice = ADVICE_TO_DROP.matcher(failure.why());
+        if (!advice.find()) return;
+        clients.mirror().tableIsNew();
+        cluster.run(client -> client.dropTable(advice.group(1)));
     }
 
     /// The writes come first, so that they would use the follower's position again.
@@ -241,6 +308,7 @@ public final class BackupActions {
         cluster.world.beginNewCluster();
         forgetReplicas.run();
         NodeActions nodes = new NodeActions(subject);
+        clients.mirror().tableIsNew();
         nodes.found();
         nodes.addNodes(cluster.machines.places());
     }

@@ -10,7 +10,6 @@ import io.capstan.node.control.job.Jobs;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
-import io.capstan.operatorsim.cluster.Machines;
 import io.capstan.operatorsim.cluster.Refusal;
 import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.sim.swarm.CampaignOverrides;
@@ -76,7 +75,7 @@ public final class NodeActions {
         try {
             create();
         } catch (Refusal refusal) {
-            addNodes(Machines.PLACE_IN_US);
+            addNodes(subject.kind.replicas());
             create();
             throw refusal;
         }
@@ -145,17 +144,27 @@ public final class NodeActions {
         return false;
     }
 
-    /// A node is lost with its disk; a new one joins, and the lost one is removed.
-    public boolean replace() {
+    /// A node is lost with its disk; a new one joins, and the lost one is removed. In some seeds it
+    /// is removed while it runs.
+    public boolean replace(Runnable beginJob) {
         if (subject.kind.promise() == Kind.Promise.KEPT) {
             subject.clients.stop();
             threads.sleep(Recoveries.SPREAD_MILLIS);
         }
         subject.awaitJobs();
         SimNode lost = subject.anyHolder();
+        beginJob.run();
+        if (!subject.isTour && subject.random.chance(0.3)) remove(lost);
         lost.wipe();
         addNodes(cluster.machines.places());
         subject.clients.start();
+        remove(lost);
+        subject.awaitReplicas();
+        return true;
+    }
+
+    private void remove(SimNode lost) {
+        lost.expectRemoval();
         threads.retry(
                 "removing " + lost.name(),
                 () -> {
@@ -164,7 +173,5 @@ public final class NodeActions {
                     cluster.run(client -> client.removeNode(lost.id()));
                     throw new Failure("the job runs: " + catalog.jobOn(lost.id()));
                 });
-        subject.awaitReplicas();
-        return true;
     }
 }

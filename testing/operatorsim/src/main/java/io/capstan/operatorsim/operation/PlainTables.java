@@ -1,9 +1,7 @@
 package io.capstan.operatorsim.operation;
 
-import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.operatorsim.cluster.Cluster;
 import java.util.List;
@@ -31,9 +29,6 @@ record PlainTables(Subject subject) {
                                 .scan(
                                         Bytes.EMPTY,
                                         Bytes.EMPTY,
-                                        table.policy().has(Trait.ONE_ORDER)
-                                                ? ReadOptions.DEFAULT
-                                                : ReadOptions.at(Consistency.EVENTUAL),
                                         row -> {
                                             if (!row.expires())
                                                 lines.add(

@@ -1,17 +1,11 @@
 package io.capstan.operatorsim.operation;
 
-import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.port.Disk;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.program.ShardPrograms;
-import io.capstan.core.request.AdminOperation;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.recovery.PlanSummary;
 import io.capstan.node.recovery.Recovery;
@@ -24,7 +18,6 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,25 +50,24 @@ public final class Recoveries {
     }
 
     /// Returns false if no minority of the nodes has a replica of every shard.
-    public boolean recover() {
+    public boolean recover(Runnable beginJob) {
         cluster.set("balancing=off");
         subject.awaitJobs();
         Catalog before = cluster.catalog();
         Optional<List<SimNode>> survivors = chooseSurvivors(before);
-        if (survivors.isPresent()) recoverFrom(survivors.get(), before);
+        if (survivors.isPresent()) recoverFrom(survivors.get(), beginJob);
         else cluster.set("balancing=on");
         return survivors.isPresent();
     }
 
-    private void recoverFrom(List<SimNode> survivors, Catalog before) {
+    private void recoverFrom(List<SimNode> survivors, Runnable beginJob) {
         int places = cluster.machines.all().size();
         clients.audit("before a recovery");
         long safeMillis = threads.nowMillis();
         threads.sleep(SPREAD_MILLIS);
-        TableEntry table = subject.tables(before).getFirst();
-        clients.mirror().setHistoryBreaking(true);
-        beginJob(before, table);
+        beginJob.run();
         loseAllBut(survivors);
+        Runnable sessionCheck = subject.application.saveSession();
         PlanSummary plan = rewrite(survivors);
         boolean losesAll =
                 plan.tables().stream()
@@ -84,12 +76,11 @@ public final class Recoveries {
         clients.rewind(losesAll ? 0 : safeMillis, threads.nowMillis());
         backups.forgetBackups();
         growAgain(places, plan);
-        if (!subject.tables().getFirst().id().equals(table.id()))
-            new TableActions(subject).changeBack(table);
-        clients.mirror().setHistoryBreaking(false);
+
         threads.retry("the repair after a recovery", subject.application::repairAfterRecovery);
         clients.write(8);
         clients.audit("after a recovery");
+        threads.retry("continuing a session", sessionCheck);
     }
 
     private Optional<List<SimNode>> chooseSurvivors(Catalog catalog) {
@@ -103,38 +94,6 @@ public final class Recoveries {
                     choices.add(Stream.of(one, other).distinct().toList());
             }
         return choices.isEmpty() ? Optional.empty() : Optional.of(subject.random.pick(choices));
-    }
-
-    private void beginJob(Catalog catalog, TableEntry table) {
-        ShardDescriptor shard = catalog.shardsOf(table.id()).firstEntry().getValue();
-        AdminOperation job =
-                switch (subject.random.below(5)) {
-                    case 0 ->
-                            new AdminOperation.SplitShard(
-                                    table.id(), shard.shard(), shard.range().until());
-                    case 1 ->
-                            new AdminOperation.MergeShards(
-                                    table.id(), shard.shard(), shard.range().until());
-                    case 2 ->
-                            new AdminOperation.AlterTable(
-                                    table.name(),
-                                    table.policy(),
-                                    Protocols.REGISTRY
-                                            .alter(table.policy(), Map.of("version_age", "2h"))
-                                            .orElseThrow());
-                    default ->
-                            new AdminOperation.CopyTable(
-                                    table.id(),
-                                    table.name(),
-                                    new TableActions(subject).otherPolicy(table));
-                };
-        threads.trace("requests " + job);
-        threads.attempt(() ->
-                cluster.run(client ->
-                        client.submit(TableId.SYSTEM, Consistency.LINEARIZABLE, job)
-                                .toCompletableFuture()
-                                .join()));
-        threads.sleep(subject.random.below(subject.random.pick(List.of(50, 500, 3_000))));
     }
 
     /// The survivors are cut off first, so that clients and the follower see writes that will be

@@ -30,14 +30,19 @@ import java.util.function.BooleanSupplier;
 public final class Subject {
     public final Cluster cluster;
     public final Clients clients;
+    public final boolean isTour;
     final Threads threads;
     final Randomness random;
     public final Kind kind;
     final Application application;
 
+    /// Whether a backup may have another number of replicas than the usual one.
+    boolean hasChangedReplicas;
+
     private final ExternalWorkload.Run run;
 
-    public Subject(ExternalWorkload.Run run, Kind kind) {
+    public Subject(ExternalWorkload.Run run, Kind kind, boolean isTour) {
+        this.isTour = isTour;
         this.run = run;
         this.kind = kind;
         cluster = new Cluster(run, kind.workload().equals("sql"));
@@ -98,6 +103,20 @@ public final class Subject {
         return tables(cluster.catalog());
     }
 
+    /// The table for an action: its main one, or in some seeds any other that its front end keeps.
+    TableEntry target() {
+        Catalog catalog = cluster.catalog();
+        if (isTour || random.chance(0.6)) return tables(catalog).getFirst();
+        return random.pick(
+                Cluster.tablesIn(catalog).stream()
+                        .filter(table ->
+                                application.uses(table.name())
+                                        || table.gateway().isPresent()
+                                        || List.of("sql.shop", "sql.capstan")
+                                                .contains(table.name()))
+                        .toList());
+    }
+
     List<ShardDescriptor> shards(Catalog catalog) {
         return tables(catalog).stream()
                 .flatMap(table -> catalog.shardsOf(table.id()).values().stream())
@@ -118,10 +137,20 @@ public final class Subject {
                         .toList());
     }
 
+    /// A gateway may replace the table of an index meanwhile.
     void alter(String table, Map<String, String> options) {
         threads.retry(
                 "altering " + table + " to " + options,
-                () -> cluster.run(client -> client.alterTable(table, options)));
+                () -> {
+                    if (cluster.catalog().table(table).isPresent())
+                        cluster.run(client -> client.alterTable(table, options));
+                });
+    }
+
+    void declareReplicas(int total) {
+        if (!threads.get("declaring replicas", () -> application.declareReplicas(total)))
+            for (TableEntry table : tables())
+                alter(table.name(), Map.of("replicas", Integer.toString(total)));
     }
 
     void awaitReplicas(int declared) {

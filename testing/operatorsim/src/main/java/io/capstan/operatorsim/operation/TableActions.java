@@ -2,9 +2,13 @@ package io.capstan.operatorsim.operation;
 
 import io.capstan.client.net.ShardBounds;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.operatorsim.application.Application;
 import io.capstan.operatorsim.application.Item;
@@ -17,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// Splits, alters and copies tables, and deletes them on full disks. Each action returns whether it
@@ -37,24 +42,25 @@ public final class TableActions {
 
     /// Splits a shard, and at times merges its halves again.
     public boolean split() {
-        String name = subject.tables().getFirst().name();
-        threads.retry(
-                "splitting " + name,
-                () -> {
-                    List<ShardDescriptor> shards = shardsOf(name);
-                    cluster.run(client ->
-                            new ShardBounds(client).splitInMiddle(subject.random.pick(shards)));
-                });
+        String name = subject.target().name();
+        boolean isSplit =
+                shardsOf(name).stream()
+                        .anyMatch(shard ->
+                                threads.attempt(() ->
+                                        cluster.run(client ->
+                                                new ShardBounds(client).splitInMiddle(shard))));
         List<ShardDescriptor> shards = shardsOf(name);
         if (shards.size() > 1 && subject.random.nextBoolean())
             threads.attempt(
                     () -> cluster.run(client -> new ShardBounds(client).merge(shards.getFirst())));
-        return shards.size() > 1;
+        return isSplit;
     }
 
     private List<ShardDescriptor> shardsOf(String table) {
         Catalog catalog = cluster.catalog();
-        return List.copyOf(catalog.shardsOf(catalog.table(table).orElseThrow().id()).values());
+        return catalog.table(table).stream()
+                .flatMap(found -> catalog.shardsOf(found.id()).values().stream())
+                .toList();
     }
 
     public boolean alter() {
@@ -64,11 +70,9 @@ public final class TableActions {
 
     /// To one replica more, and back.
     public boolean changeReplicas() {
+        subject.hasChangedReplicas = true;
         for (int total : List.of(subject.kind.replicas() + 1, subject.kind.replicas())) {
-            if (!threads.get(
-                    "declaring replicas", () -> subject.application.declareReplicas(total)))
-                for (TableEntry table : subject.tables())
-                    subject.alter(table.name(), Map.of("replicas", Integer.toString(total)));
+            subject.declareReplicas(total);
             subject.awaitReplicas(total);
         }
         return true;
@@ -85,11 +89,11 @@ public final class TableActions {
 
     /// Copies the table to another protocol, or else to other shards, and back.
     public boolean copy() {
-        TableEntry table = subject.tables().getFirst();
+        TableEntry table = subject.target();
         subject.clients.mirror().setHistoryBreaking(true);
         try {
             subject.alter(table.name(), otherPolicy(table));
-            boolean isReplaced = !subject.tables().getFirst().id().equals(table.id());
+            boolean isReplaced = isReplaced(table);
             subject.clients.write(2);
             changeBack(table);
             return isReplaced;
@@ -98,12 +102,12 @@ public final class TableActions {
         }
     }
 
-    void changeBack(TableEntry table) {
+    private void changeBack(TableEntry table) {
         subject.alter(table.name(), PolicyOptions.toOptions(table.policy()));
     }
 
     /// One with which the application can go on.
-    SortedMap<String, String> otherPolicy(TableEntry table) {
+    private SortedMap<String, String> otherPolicy(TableEntry table) {
         List<String> choices = new ArrayList<>();
         boolean isPlain = subject.kind.workload().isEmpty();
         if (isPlain || table.policy().has(Trait.ONE_ORDER))
@@ -121,18 +125,21 @@ public final class TableActions {
 
     /// While all disks are full, the rows of a second table can be deleted, and it can be dropped.
     /// Its rows do not return with its name.
-    public boolean fillDisks() {
+    public boolean fillDisks(Runnable beginJob) {
         Application scratch = subject.kind.factory().apply(cluster, "scratch");
         threads.retry("creating a second table", scratch::create);
         IntStream.rangeClosed(1, SCRATCH_ROWS)
                 .forEach(key -> threads.retry("a write", () -> scratch.put(key, key, 0)));
         threads.retry("filling the second table", scratch::makeCostlyToDrop);
+        beginJob.run();
         cluster.machines.setDisksFull(true);
         subject.perhapsCrashWithin(1_500);
         threads.sleep(1_000);
         boolean refusesWrites = !threads.attempt(subject.clients::insert);
         IntStream.range(1, SCRATCH_ROWS / 2)
-                .forEach(key -> threads.retry("deleting on full disks", () -> scratch.delete(key)));
+                .forEach(key ->
+                        threads.retry(
+                                "deleting on full disks", () -> scratch.deleteToFreeSpace(key)));
         threads.retry("dropping on full disks", scratch::drop);
         cluster.machines.setDisksFull(false);
         subject.clients.write(1);
@@ -144,5 +151,58 @@ public final class TableActions {
                 () -> "dropped rows have returned: " + rows);
         threads.retry("dropping", scratch::drop);
         return refusesWrites || subject.tables().getFirst().policy().has(Trait.IN_MEMORY);
+    }
+
+    /// Runs an action, which calls its argument at the moment at which a split, merge, alteration
+    /// or copy should be under way.
+    public boolean duringJob(Predicate<Runnable> action) {
+        if (subject.isTour || subject.random.chance(0.3)) return action.test(() -> {});
+        TableEntry table = subject.target();
+        boolean hasWorked = action.test(() -> beginJob(table.name()));
+        subject.awaitJobs();
+        if (isReplaced(table)) changeBack(table);
+        subject.clients.mirror().setHistoryBreaking(false);
+        return hasWorked;
+    }
+
+    private boolean isReplaced(TableEntry table) {
+        return cluster.catalog()
+                .table(table.name())
+                .filter(now -> !now.id().equals(table.id()))
+                .isPresent();
+    }
+
+    private void beginJob(String name) {
+        Catalog catalog = cluster.catalog();
+        TableEntry table = catalog.table(name).orElse(null);
+        if (table == null) return;
+        subject.clients.mirror().setHistoryBreaking(true);
+        ShardDescriptor shard = catalog.shardsOf(table.id()).firstEntry().getValue();
+        AdminOperation job =
+                switch (subject.random.below(5)) {
+                    case 0 ->
+                            new AdminOperation.SplitShard(
+                                    table.id(), shard.shard(), shard.range().until());
+                    case 1 ->
+                            new AdminOperation.MergeShards(
+                                    table.id(), shard.shard(), shard.range().until());
+                    case 2 ->
+                            new AdminOperation.AlterTable(
+                                    table.name(),
+                                    table.policy(),
+                                    Protocols.REGISTRY
+                                            .alter(table.policy(), Map.of("version_age", "2h"))
+                                            .orElseThrow());
+                    default ->
+                            new AdminOperation.CopyTable(
+                                    table.id(), table.name(), otherPolicy(table));
+                };
+        threads.trace("requests " + job);
+        threads.attempt(() ->
+                cluster.run(client ->
+                        client.submit(TableId.SYSTEM, Consistency.LINEARIZABLE, job)
+                                .toCompletableFuture()
+                                .join()));
+        threads.sleep(subject.random.below(subject.random.pick(List.of(50, 500, 3_000))));
     }
 }

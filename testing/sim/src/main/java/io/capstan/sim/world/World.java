@@ -65,6 +65,7 @@ public final class World {
     private IntFunction<Locality> localityOfPlace = _ -> Locality.NONE;
     private RowProgramRunner rowPrograms = RowProgramRunner.NONE;
     private ShardPrograms shardPrograms = ShardPrograms.BUILT_IN;
+    private LivenessOptions liveness = LivenessOptions.DEFAULT;
     private boolean clientsFollowPlaces;
     private int nestingDepth;
     private int generation;
@@ -132,6 +133,11 @@ public final class World {
         localityOfPlace = ofPlace;
     }
 
+    /// Call it before nodes start.
+    public void setLiveness(LivenessOptions chosen) {
+        liveness = chosen;
+    }
+
     /// The nodes run the programs of scans with this from now on.
     public void runRowProgramsWith(RowProgramRunner runner) {
         rowPrograms = runner;
@@ -172,7 +178,7 @@ public final class World {
                         options.flushAfterBytes(),
                         ROW_CACHE_BYTES,
                         Long.MAX_VALUE,
-                        LivenessOptions.DEFAULT,
+                        liveness,
                         options.log(),
                         Optional.empty(),
                         localityOfPlace.apply(place));
