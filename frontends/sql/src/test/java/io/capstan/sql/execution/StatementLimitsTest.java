@@ -107,7 +107,7 @@ class StatementLimitsTest {
                 .isEqualTo("22023");
         assertThat(
                         session.outcome(
-                                "select set_config('work_mem', repeat('1', 300000) || '!', true)"))
+                                "select set_config('work_mem', repeat('1', 12000) || '!', true)"))
                 .isEqualTo("22023");
     }
 }
