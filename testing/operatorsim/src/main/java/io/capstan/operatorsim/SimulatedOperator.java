@@ -98,6 +98,7 @@ final class SimulatedOperator implements Operator {
                         : choose(
                                 Action.REPLACE,
                                 Action.FULL_DISK,
+                                Action.HEAL,
                                 Action.UNDO,
                                 Action.RESTORE,
                                 Action.RECOVER))

@@ -132,7 +132,9 @@ class KeyValues implements Application {
     }
 
     private void requireInSession(String token, int key, long value) {
-        if (deletedKeys.contains(key)) return;
+        // To a session, the rows that a memory table loses are evicted ones.
+        if (deletedKeys.contains(key) || options.contains("durability=memory")) return;
+        cluster.endSessions();
         try {
             cluster.run(client -> {
                 Table table = client.table(name);

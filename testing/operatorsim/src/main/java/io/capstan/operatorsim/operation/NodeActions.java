@@ -120,9 +120,12 @@ public final class NodeActions {
                 () -> cluster.run(client -> new ClusterJobs(client).undrain(node.id())));
     }
 
+    /// Only the workload has clients that ask for fewer replicas than their table.
     public boolean heal() {
         SimNode node = subject.anyHolder();
-        cluster.set("node.replace_after=1s");
+        cluster.set(
+                "node.replace_after=1s,healing.trust_write_quorum="
+                        + (cluster.isShared() ? "off" : "on"));
         node.switchOff();
         try {
             return awaitEmpty(node);
