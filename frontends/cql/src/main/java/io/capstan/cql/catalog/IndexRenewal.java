@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gives every index new, empty storage after a restore or a recovery; [SchemaJobs] then fills it.
+/// Gives every index new, empty storage after a restore, a recovery, or the upgrade to version 14; [SchemaJobs] then fills it.
 /// The old storage is from another moment or replica than its table, and its deletions could hide
 /// new entries.
 ///
@@ -66,7 +66,7 @@ record IndexRenewal(GatewayNode node, SchemaFollower follower, SchemaWriter writ
                                 : new Condition.ValueIs(RestoreMark.KEY, mark)),
                 List.of(
                         new Mutation.Delete(RestoreMark.KEY),
-                        new Mutation.Put(SchemaRows.RECOVERY, node.view().lastRecovery())),
+                        SchemaRows.renewedAfter(node.view().lastRecovery())),
                 outcome ->
                         follower.refresh(
                                 () -> ended.accept(outcome instanceof Outcome.Done),

@@ -71,6 +71,7 @@ public final class SchemaFollower {
         node.view()
                 .onChange(() -> {
                     if (awaitsTable) follow();
+else if (isLoaded() && mayLackEntries(snapshot) != distrustsIndexes) install(snapshot);
                 });
         follow();
     }
@@ -222,12 +223,7 @@ public final class SchemaFollower {
     }
 
     private void install(SchemaRows.Snapshot next) {
-        Bytes recovery = node.view().lastRecovery();
-        boolean distrusts =
-                !next.mark(RestoreMark.KEY).isEmpty()
-                        || (!awaitsTable
-                                && !recovery.isEmpty()
-                                && !recovery.equals(next.mark(SchemaRows.RECOVERY)));
+        boolean distrusts = mayLackEntries(next);
         boolean isSameTrust = distrusts == distrustsIndexes;
         boolean hasKeyspaces =
                 !next.stamp().equals(snapshot.stamp()) || !next.keyspaces().isEmpty();
@@ -250,7 +246,14 @@ public final class SchemaFollower {
         listeners.forEach(Runnable::run);
     }
 
-    private Keyspace decode(Bytes stored) {
+    private boolean mayLackEntries(SchemaRows.Snapshot rows) {
+if (!rows.mark(RestoreMark.KEY).isEmpty()) return true;
+Bytes recovery = node.view().lastRecovery();
+boolean needsRenewal = !recovery.isEmpty() || node.view().allows(Feature.HISTORY_EPOCHS);
+return needsRenewal && !rows.stamp().equals(SchemaRows.FIRST_STAMP) && !rows.mark(SchemaRows.RECOVERY).equals(SchemaRows.renewedAfter(recovery).value());
+}
+
+private Keyspace decode(Bytes stored) {
         Keyspace keyspace = KeyspaceCodec.decode(stored);
         return distrustsIndexes
                 ? keyspace.withEachIndex(index -> index.unbuilt(index.id()))

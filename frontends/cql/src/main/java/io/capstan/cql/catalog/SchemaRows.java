@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.program.ProgramRows;
 import io.capstan.core.program.ShardPrograms;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -22,8 +23,8 @@ public final class SchemaRows {
     static final Bytes NODE = Bytes.utf8("n");
     private static final Bytes GARBAGE = Bytes.utf8("g");
 
-    /// The last recovery after which the indexes were renewed. It lies beside the [RestoreMark].
-    static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
+    /// Says after which recovery the indexes were created or renewed. It lies beside the [RestoreMark]. Schemas from before cluster version 14 lack it, and an earlier program's restore left no mark.
+static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
 
     /// Precedes the name in the row of garbage whose table a change may still come to use.
     static final String UNCLAIMED = "+";
@@ -65,7 +66,11 @@ public final class SchemaRows {
 
     private SchemaRows() {}
 
-    static Bytes garbage(String table) {
+    static Mutation.Put renewedAfter(Bytes recovery) {
+return new Mutation.Put(RECOVERY, Bytes.ofLong(1).concat(recovery));
+}
+
+static Bytes garbage(String table) {
         return GARBAGE.concat(Bytes.utf8(table));
     }
 

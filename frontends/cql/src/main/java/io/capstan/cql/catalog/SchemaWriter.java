@@ -3,6 +3,7 @@ package io.capstan.cql.catalog;
 import static io.capstan.cql.error.CqlException.check;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -150,7 +151,8 @@ public final class SchemaWriter {
                                                 .concat(Bytes.ofLong(node.loop().randomLong())))));
         for (String table : missingIn(after, before))
             mutations.add(new Mutation.Put(SchemaRows.garbage(table), Bytes.EMPTY));
-        var conditions = new ArrayList<Condition>();
+        if (stamp.equals(SchemaRows.FIRST_STAMP) && node.view().allows(Feature.HISTORY_EPOCHS)) mutations.add(SchemaRows.renewedAfter(node.view().lastRecovery()));
+var conditions = new ArrayList<Condition>();
         conditions.add(
                 stamp.equals(SchemaRows.FIRST_STAMP)
                         ? new Condition.Absent(SchemaRows.STAMP)

@@ -20,20 +20,19 @@ class RestoredIndexTest {
     private final TestClient client = new TestClient(cluster, 1);
     private final GatewayNode node = cluster.gateways().node(1);
 
-    private void mark(Bytes value) {
+    private void mark(Mutation change) {
         TableId schema = node.view().table(RestoreMark.TABLE).orElseThrow().id();
         cluster.<Outcome>await(then ->
                 node.cluster()
                         .write(
                                 schema,
                                 List.of(),
-                                List.of(new Mutation.Put(RestoreMark.KEY, value)),
+                                List.of(change),
                                 then));
         cluster.runFor(Duration.ofSeconds(5));
     }
 
-    @Test
-    void anIndexThatLacksEntriesIsNotReadAndThenRebuilt() {
+    private TableEntry damagedIndex() {
         client.run(
                 "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy'}",
                 "CREATE TABLE k.t (p int PRIMARY KEY, v int)",
@@ -51,10 +50,26 @@ class RestoredIndexTest {
                                 _ -> {}));
         assertThat(client.select("p FROM k.t WHERE v = 7")).isEmpty();
 
-        mark(RestoreMark.BEGUN);
+        return index;
+}
+
+@Test
+void theIndexesOfAnEarlierVersionAreRebuiltOnce() {
+TableEntry index = damagedIndex();
+mark(new Mutation.Delete(Bytes.utf8("nrecover")));
+List<TableEntry> renewed = node.view().tables("cql.k.t.i");
+cluster.runFor(Duration.ofSeconds(10));
+assertThat(node.view().tables("cql.k.t.i")).isEqualTo(renewed).noneMatch(table -> table.name().equals(index.name()));
+assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
+}
+
+@Test
+void anIndexThatLacksEntriesIsNotReadAndThenRebuilt() {
+TableEntry index = damagedIndex();
+mark(new Mutation.Put(RestoreMark.KEY, RestoreMark.BEGUN));
         assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
 
-        mark(RestoreMark.finished(1));
+        mark(new Mutation.Put(RestoreMark.KEY, RestoreMark.finished(1)));
         assertThat(client.select("index_name FROM system.\"IndexInfo\"")).hasSize(1);
         assertThat(node.view().table(index.name())).isEmpty();
         assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
