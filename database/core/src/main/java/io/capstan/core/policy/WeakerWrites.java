@@ -12,8 +12,8 @@ public final class WeakerWrites {
 
     private WeakerWrites() {}
 
-    /// SQL and DynamoDB's API cannot name a number of replicas, and nodes refuse a weaker write
-    /// that passes them by.
+    /// SQL and DynamoDB's API cannot name a number of replicas, and a weaker write that passes them
+    /// by gets the table's quorum.
     public static boolean areExcluded(String table, TablePolicy policy) {
         return table.startsWith(SQL_STORAGE)
                 || GatewayTables.gatewayOf(table, policy.keepsPrefixes())
@@ -21,8 +21,8 @@ public final class WeakerWrites {
                         .isPresent();
     }
 
-    /// Whether a write that names this count is refused.
-    public static boolean isRefused(String table, TablePolicy policy, ReplicaCount asked) {
+    /// Whether a write that names this count gets the table's instead.
+    public static boolean isRaised(String table, TablePolicy policy, ReplicaCount asked) {
         if (asked.equals(ReplicaCount.AS_TABLE)
                 || policy.quorum().isEmpty()
                 || !areExcluded(table, policy)) return false;

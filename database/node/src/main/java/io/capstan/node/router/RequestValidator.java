@@ -12,7 +12,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.LevelCheck;
-import io.capstan.core.policy.WeakerWrites;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
@@ -175,14 +174,7 @@ public final class RequestValidator {
     /// client that asks for all replicas must not believe that it gets them.
     private static Optional<Outcome.Refused> replicaCountRefusal(
             TableEntry table, Request request) {
-        if (request.operation() instanceof Command
-                && WeakerWrites.isRefused(table.name(), table.policy(), request.replicaCount()))
-            return Optional.of(
-                    new Outcome.Refused(
-                            ErrorCode.BELOW_FLOOR,
-                            "a write to table "
-                                    + table.name()
-                                    + " needs its write_quorum, on which healing relies; omit the number of replicas"));
+
         if (request.replicaCount().equals(ReplicaCount.AS_TABLE)
                 || table.policy().has(Trait.REQUEST_QUORUMS)) return Optional.empty();
         return Optional.of(

@@ -7,6 +7,8 @@ import io.capstan.core.crdt.UpdateRetries;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.WeakerWrites;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -328,8 +330,24 @@ public final class Router implements HostPart {
                         .withShard(shard.shard(), shard.epoch())
                         .withOrigin(context.self());
         if (catalog.lacks(shard, Trait.ONE_ORDER))
-            routed = new CopyGate(catalog).afterCopiedRows(routed, shard.table());
+            routed =
+                    new CopyGate(catalog)
+                            .afterCopiedRows(withLeastQuorum(routed, shard), shard.table());
         context.ask(node, each.scan == null ? routed : routed.withOperation(each.scan.next()));
+    }
+
+    /// Healing relies on it: see [WeakerWrites].
+    private Request withLeastQuorum(Request request, ShardDescriptor shard) {
+        boolean isRaised =
+                request.operation() instanceof Command
+                        && catalog.table(shard.table())
+                                .filter(table ->
+                                        WeakerWrites.isRaised(
+                                                table.name(),
+                                                table.policy(),
+                                                request.replicaCount()))
+                                .isPresent();
+        return isRaised ? request.withReplicaCount(ReplicaCount.AS_TABLE) : request;
     }
 
     /// The node's breaker is open. The request waits here for an election or a successful probe. If

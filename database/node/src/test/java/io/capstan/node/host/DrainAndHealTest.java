@@ -152,22 +152,24 @@ class DrainAndHealTest {
     }
 
     @Test
-    void aQuorumTableOfSqlTakesNoWeakerWriteAndHealsByItself() {
+    void aQuorumTableOfSqlGivesEveryWriteItsQuorumAndHealsByItself() {
         var cluster = new JobCluster(3, RAFT);
         TableId table =
                 cluster.client.createTable(
                         cluster.node("n1"), "sql.shop.table_1", JobCluster.policy(QUORUM));
         cluster.world.start("n4");
         cluster.set(HEALING);
-        assertThat(
-                        cluster.client.ask(
-                                cluster.node("n1"),
-                                cluster.client
-                                        .putRequest(table, "k", "v")
-                                        .withReplicaCount(ReplicaCount.ONE)))
-                .isInstanceOf(Outcome.Refused.class);
         cluster.world.run(Duration.ofSeconds(2));
-        cluster.world.kill("n3");
+        cluster.world.partition("n3");
+        for (String name : List.of("n1", "n3")) {
+            Outcome outcome =
+                    cluster.client.ask(
+                            cluster.node(name),
+                            cluster.client
+                                    .putRequest(table, "k", "v")
+                                    .withReplicaCount(ReplicaCount.ONE));
+            assertThat(outcome instanceof Outcome.Done).isEqualTo(name.equals("n1"));
+        }
         assertThat(cluster.awaitJob(HealJob.KIND, Job::hasEnded).state()).isEqualTo(State.DONE);
     }
 

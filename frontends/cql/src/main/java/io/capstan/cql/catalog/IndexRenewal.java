@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gives every index new, empty storage after a restore, a recovery, or the upgrade to version 14; [SchemaJobs] then fills it.
-/// The old storage is from another moment or replica than its table, and its deletions could hide
-/// new entries.
+/// Gives every index new, empty storage after a restore, a recovery, or the upgrade to version 14;
+/// [SchemaJobs] then fills it. The old storage is from another moment or replica than its table,
+/// and its deletions could hide new entries.
 ///
 /// Invariant: the marks that make nodes distrust the indexes change last, so after a crash it
 /// begins again.

@@ -71,7 +71,8 @@ public final class SchemaFollower {
         node.view()
                 .onChange(() -> {
                     if (awaitsTable) follow();
-else if (isLoaded() && mayLackEntries(snapshot) != distrustsIndexes) install(snapshot);
+                    else if (isLoaded() && mayLackEntries(snapshot) != distrustsIndexes)
+                        install(snapshot);
                 });
         follow();
     }
@@ -247,13 +248,16 @@ else if (isLoaded() && mayLackEntries(snapshot) != distrustsIndexes) install(sna
     }
 
     private boolean mayLackEntries(SchemaRows.Snapshot rows) {
-if (!rows.mark(RestoreMark.KEY).isEmpty()) return true;
-Bytes recovery = node.view().lastRecovery();
-boolean needsRenewal = !recovery.isEmpty() || node.view().allows(Feature.HISTORY_EPOCHS);
-return needsRenewal && !rows.stamp().equals(SchemaRows.FIRST_STAMP) && !rows.mark(SchemaRows.RECOVERY).equals(SchemaRows.renewedAfter(recovery).value());
-}
+        if (!rows.mark(RestoreMark.KEY).isEmpty()) return true;
+        Bytes recovery = node.view().lastRecovery();
+        boolean needsRenewal = !recovery.isEmpty() || node.view().allows(Feature.HISTORY_EPOCHS);
+        return needsRenewal
+                && !rows.stamp().equals(SchemaRows.FIRST_STAMP)
+                && !rows.mark(SchemaRows.RECOVERY)
+                        .equals(SchemaRows.renewedAfter(recovery).value());
+    }
 
-private Keyspace decode(Bytes stored) {
+    private Keyspace decode(Bytes stored) {
         Keyspace keyspace = KeyspaceCodec.decode(stored);
         return distrustsIndexes
                 ? keyspace.withEachIndex(index -> index.unbuilt(index.id()))

@@ -23,8 +23,10 @@ public final class SchemaRows {
     static final Bytes NODE = Bytes.utf8("n");
     private static final Bytes GARBAGE = Bytes.utf8("g");
 
-    /// Says after which recovery the indexes were created or renewed. It lies beside the [RestoreMark]. Schemas from before cluster version 14 lack it, and an earlier program's restore left no mark.
-static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
+    /// Says after which recovery the indexes were created or renewed. It lies beside the
+    /// [RestoreMark]. Schemas from before cluster version 14 lack it, and an earlier program's
+    /// restore left no mark.
+    static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
 
     /// Precedes the name in the row of garbage whose table a change may still come to use.
     static final String UNCLAIMED = "+";
@@ -67,10 +69,10 @@ static final Bytes RECOVERY = NODE.concat(Bytes.utf8("recover"));
     private SchemaRows() {}
 
     static Mutation.Put renewedAfter(Bytes recovery) {
-return new Mutation.Put(RECOVERY, Bytes.ofLong(1).concat(recovery));
-}
+        return new Mutation.Put(RECOVERY, Bytes.ofLong(1).concat(recovery));
+    }
 
-static Bytes garbage(String table) {
+    static Bytes garbage(String table) {
         return GARBAGE.concat(Bytes.utf8(table));
     }
 

@@ -151,8 +151,9 @@ public final class SchemaWriter {
                                                 .concat(Bytes.ofLong(node.loop().randomLong())))));
         for (String table : missingIn(after, before))
             mutations.add(new Mutation.Put(SchemaRows.garbage(table), Bytes.EMPTY));
-        if (stamp.equals(SchemaRows.FIRST_STAMP) && node.view().allows(Feature.HISTORY_EPOCHS)) mutations.add(SchemaRows.renewedAfter(node.view().lastRecovery()));
-var conditions = new ArrayList<Condition>();
+        if (stamp.equals(SchemaRows.FIRST_STAMP) && node.view().allows(Feature.HISTORY_EPOCHS))
+            mutations.add(SchemaRows.renewedAfter(node.view().lastRecovery()));
+        var conditions = new ArrayList<Condition>();
         conditions.add(
                 stamp.equals(SchemaRows.FIRST_STAMP)
                         ? new Condition.Absent(SchemaRows.STAMP)

@@ -22,13 +22,8 @@ class RestoredIndexTest {
 
     private void mark(Mutation change) {
         TableId schema = node.view().table(RestoreMark.TABLE).orElseThrow().id();
-        cluster.<Outcome>await(then ->
-                node.cluster()
-                        .write(
-                                schema,
-                                List.of(),
-                                List.of(change),
-                                then));
+        cluster.<Outcome>await(
+                then -> node.cluster().write(schema, List.of(), List.of(change), then));
         cluster.runFor(Duration.ofSeconds(5));
     }
 
@@ -51,22 +46,24 @@ class RestoredIndexTest {
         assertThat(client.select("p FROM k.t WHERE v = 7")).isEmpty();
 
         return index;
-}
+    }
 
-@Test
-void theIndexesOfAnEarlierVersionAreRebuiltOnce() {
-TableEntry index = damagedIndex();
-mark(new Mutation.Delete(Bytes.utf8("nrecover")));
-List<TableEntry> renewed = node.view().tables("cql.k.t.i");
-cluster.runFor(Duration.ofSeconds(10));
-assertThat(node.view().tables("cql.k.t.i")).isEqualTo(renewed).noneMatch(table -> table.name().equals(index.name()));
-assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
-}
+    @Test
+    void theIndexesOfAnEarlierVersionAreRebuiltOnce() {
+        TableEntry index = damagedIndex();
+        mark(new Mutation.Delete(Bytes.utf8("nrecover")));
+        List<TableEntry> renewed = node.view().tables("cql.k.t.i");
+        cluster.runFor(Duration.ofSeconds(10));
+        assertThat(node.view().tables("cql.k.t.i"))
+                .isEqualTo(renewed)
+                .noneMatch(table -> table.name().equals(index.name()));
+        assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
+    }
 
-@Test
-void anIndexThatLacksEntriesIsNotReadAndThenRebuilt() {
-TableEntry index = damagedIndex();
-mark(new Mutation.Put(RestoreMark.KEY, RestoreMark.BEGUN));
+    @Test
+    void anIndexThatLacksEntriesIsNotReadAndThenRebuilt() {
+        TableEntry index = damagedIndex();
+        mark(new Mutation.Put(RestoreMark.KEY, RestoreMark.BEGUN));
         assertThat(client.select("p FROM k.t WHERE v = 7")).containsExactly("{p: 1}");
 
         mark(new Mutation.Put(RestoreMark.KEY, RestoreMark.finished(1)));
