@@ -79,9 +79,9 @@ public record NodeSettings(
                 defaultMemoryBytes());
     }
 
-    /// Half of the heap, in whole mebibytes. The rest is for caches, messages and garbage.
+    /// Three eighths of the heap, in MiB. The rest is for caches, messages and garbage.
     public static long defaultMemoryBytes() {
-        return (Runtime.getRuntime().maxMemory() / 2) >> 20 << 20;
+        return (Runtime.getRuntime().maxMemory() / 8 * 3) >> 20 << 20;
     }
 
     /// The address to dial for a peer that is known by this one.

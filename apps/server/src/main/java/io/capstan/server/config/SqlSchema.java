@@ -62,7 +62,7 @@ final class SqlSchema {
                     "",
                     RangeType.size(1L << 20, 1L << 40),
                     new DefaultValue.Derived<>(
-                            "half of the heap, or sql.memory if that is more",
+                            "three eighths of the heap, or sql.memory if that is more",
                             given ->
                                     Optional.of(
                                             Math.max(

@@ -35,6 +35,10 @@ final class Http2Exchange extends ServedExchange {
     private @Nullable List<Header> trailers;
     private int waitingBytes;
     private int chargedBytes;
+
+    /// A part stays on the heap as a whole, and counts as waiting, until its last byte has left.
+    private int sentOfFirstBytes;
+
     private long progressNanos;
     private int unacknowledgedBytes;
     private boolean isClosed;
@@ -147,13 +151,14 @@ final class Http2Exchange extends ServedExchange {
         if (isOver) return;
         Bytes rest = waiting.isEmpty() ? send(part) : part;
         if (rest.isEmpty()) return;
-        if (!setWaitingBytes(waitingBytes + rest.length())) {
+        if (!setWaitingBytes(waitingBytes + part.length())) {
             // The call may have written, and any other code would tell the client that it has not.
             reset(Http2Error.INTERNAL_ERROR);
             return;
         }
         if (waiting.isEmpty()) progressNanos = System.nanoTime();
         waiting.add(rest);
+        sentOfFirstBytes += part.length() - rest.length();
         session.blocked(this);
         session.watch();
     }
@@ -192,8 +197,13 @@ final class Http2Exchange extends ServedExchange {
         while (!waiting.isEmpty() && sendWindow > 0 && session.sendWindow > 0) {
             Bytes part = waiting.remove();
             Bytes rest = send(part);
-            if (!rest.isEmpty()) waiting.addFirst(rest);
-            setWaitingBytes(waitingBytes - part.length() + rest.length());
+            sentOfFirstBytes += part.length() - rest.length();
+            if (rest.isEmpty()) {
+                setWaitingBytes(waitingBytes - sentOfFirstBytes);
+                sentOfFirstBytes = 0;
+            } else {
+                waiting.addFirst(rest);
+            }
             progressNanos = System.nanoTime();
         }
         if (waiting.isEmpty() && trailers != null && !isClosed) sendEnd(trailers);

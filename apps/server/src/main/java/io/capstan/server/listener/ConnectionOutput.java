@@ -37,6 +37,7 @@ final class ConnectionOutput {
     // Only for the loop:
     private boolean isDraining;
     private long sentPieces;
+    private long sentOfFirstBytes;
     private boolean batches;
 
     /// `afterDrain` runs on the loop whenever the socket has been offered what is queued.
@@ -128,6 +129,9 @@ final class ConnectionOutput {
             if (next.length() > room) {
                 queue.addFirst(next.slice(room, next.length()));
                 next = next.slice(0, room);
+                sentOfFirstBytes += room;
+            } else {
+                sentOfFirstBytes = 0;
             }
             piece.writeBytes(next.asBuffer());
         }
@@ -143,6 +147,11 @@ final class ConnectionOutput {
 
     long queuedBytes() {
         return queuedBytes.get();
+    }
+
+    /// An answer stays on the heap as a whole until its last byte has left.
+    long heldBytes() {
+        return queuedBytes() == 0 ? 0 : queuedBytes() + sentOfFirstBytes;
     }
 
     /// Grows as long as the client reads.

@@ -105,7 +105,8 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
 
     private boolean chargeOutput(int bytes) {
         long queued = handler.output().queuedBytes();
-        long missing = queued + bytes - FREE_OUTPUT_BYTES - outputCredit.heldBytes();
+        long missing =
+                handler.output().heldBytes() + bytes - FREE_OUTPUT_BYTES - outputCredit.heldBytes();
         if (missing <= 0) return true;
         if (!channel.isActive()) return false;
         if (queued > MAX_OUTPUT_BYTES || !outputCredit.tryTake(missing)) {
@@ -116,7 +117,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     }
 
     void outputLeft() {
-        long needed = Math.max(0, handler.output().queuedBytes() - FREE_OUTPUT_BYTES);
+        long needed = Math.max(0, handler.output().heldBytes() - FREE_OUTPUT_BYTES);
         if (needed < outputCredit.heldBytes())
             outputCredit.release(outputCredit.heldBytes() - needed);
     }
