@@ -89,6 +89,9 @@ public record CopyRules(ProtocolRegistry protocols, String table, TablePolicy fr
                             + table
                             + "', and relies on its partitioning and on how it orders writes",
                     unchanged(changes));
+        Optional<String> oneShard = GatewayTables.whyOneShard(table, to.keepsPrefixes());
+        if (oneShard.isPresent() && to.shards() > 1)
+            return new PolicyCheck.Refused(oneShard.get(), "shards=1");
         List<String> notices = new ArrayList<>(accepted.notices());
         notices.addAll(notices(to));
         return new PolicyCheck.Accepted(to, notices);

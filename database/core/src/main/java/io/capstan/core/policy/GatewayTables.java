@@ -33,6 +33,14 @@ public final class GatewayTables {
         return GATEWAYS.stream().anyMatch(gateway -> table.startsWith(gateway + "-"));
     }
 
+    /// Why the table must stay one shard; empty if it may have more.
+    public static Optional<String> whyOneShard(String table, boolean keepsPrefixes) {
+        return keepsPrefixes && table.equals("cql-schema")
+                ? Optional.of(
+                        "table 'cql-schema' is always one shard, because CQL reads and changes it in one step")
+                : Optional.empty();
+    }
+
     /// What a request to this table needs if it passes the gateway by. The keys of a gateway's
     /// table are not its users' keys, so a grant with a prefix allows nothing. A write could break
     /// its indexes, or forge a login.

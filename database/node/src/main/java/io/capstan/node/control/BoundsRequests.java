@@ -10,6 +10,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.request.AdminOperation.BoundsRequest;
 import io.capstan.core.request.AdminOperation.MergeShards;
 import io.capstan.core.request.AdminOperation.SplitShard;
@@ -59,7 +60,9 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                             + " merge; create a table with other shards and copy the rows");
         if (request instanceof SplitTable split && split.key().isEmpty())
             return refused(ErrorCode.MALFORMED, "the key is empty; it needs at least one byte");
-        return Optional.empty();
+        return GatewayTables.whyOneShard(table.name(), table.policy().keepsPrefixes())
+                .filter(_ -> !(request instanceof MergeShards))
+                .flatMap(why -> refused(ErrorCode.IMPOSSIBLE_POLICY, why));
     }
 
     ClusterOperation of(BoundsRequest request) {

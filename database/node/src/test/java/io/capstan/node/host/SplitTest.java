@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class SplitTest {
@@ -286,5 +287,25 @@ class SplitTest {
         var step = new AdminOperation.ChangeShard(1_000, new ShardChange.Freeze());
         assertThat(code(client.administer(cluster.node(), parent, step)))
                 .isEqualTo(ErrorCode.MALFORMED);
+    }
+
+    @Test
+    void theSchemaOfCqlStaysOneShard() {
+        TableId schema =
+                client.createTable(
+                        cluster.node(),
+                        "cql-schema",
+                        PolicyOptions.parse(Map.of("partitioning", "prefix", "shards", "1"))
+                                .orElseThrow());
+        assertThat(code(cluster.ask(new AdminOperation.SplitTable(schema, Bytes.utf8("m")))))
+                .isEqualTo(ErrorCode.IMPOSSIBLE_POLICY);
+        assertThat(
+                        code(
+                                cluster.ask(
+                                        new AdminOperation.CopyTable(
+                                                schema,
+                                                "cql-schema",
+                                                new TreeMap<>(Map.of("shards", "2"))))))
+                .isEqualTo(ErrorCode.IMPOSSIBLE_POLICY);
     }
 }

@@ -26,6 +26,7 @@ import io.capstan.core.program.Deadline;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.VersionCopy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,9 @@ public final class RestoreJob {
     /// The options that decide how rows are ordered and written.
     private static final List<String> FIXED_OPTIONS =
             List.of("partitioning", "replication", "conflict");
+
+    /// How far a timestamp can be ahead of another node's clock, at the default `clock.max_error`.
+    private static final Duration CLOCK_LEAD = Duration.ofMillis(750);
 
     private final CapstanClient client;
     private final BackupLocation target;
@@ -257,11 +261,21 @@ public final class RestoreJob {
         GatewayRestore.begin(client, tables);
         tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
+        awaitClocks();
         if (options.replace()) surplusTables().forEach(client::dropTable);
         GatewayRestore.finish(client, tables);
         databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
         return writtenRows;
+    }
+
+    /// Where the last writer wins, a write just after the restore must not lose to a restored row.
+    private void awaitClocks() {
+        if (writtenRows > 0
+                && tables.keySet().stream()
+                        .flatMap(name -> policyOf(name).quorum().stream())
+                        .anyMatch(policy -> policy.conflict() == ConflictRule.LWW))
+            client.runtime().sleep(CLOCK_LEAD);
     }
 
     /// Sessions may have written since the database was checked, or even just created.

@@ -108,6 +108,8 @@ public record RestoreOptions(
         replicas.ifPresent(count -> options.put("replicas", count.toString()));
         if (!"range".equals(table.options().get("partitioning")))
             shards.ifPresent(count -> options.put("shards", count.toString()));
+        if (GatewayTables.whyOneShard(table.name(), table.keepsPrefixes()).isPresent())
+            options.put("shards", "1");
         TablePolicy policy =
                 switch (protocols.parse(options)) {
                     case PolicyCheck.Accepted accepted -> accepted.policy();

@@ -199,7 +199,8 @@ public final class BackupActions {
                 new RestoreOptions(
                         Map.of(),
                         Optional.empty(),
-                        Optional.empty(),
+                        Optional.of(1 + subject.random.below(3))
+                                .filter(_ -> subject.random.nextBoolean()),
                         replaces,
                         false,
                         Protocols.REGISTRY);

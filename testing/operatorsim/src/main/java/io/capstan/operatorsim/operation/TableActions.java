@@ -7,6 +7,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
@@ -116,7 +117,8 @@ public final class TableActions {
                             "replication=raft",
                             "replication=paxos",
                             "replication=primary_backup,ack=sync"));
-        else choices.add("shards=" + (table.policy().shards() + 1));
+        if (table.policy().partitioning() == Partitioning.HASH || table.policy().keepsPrefixes())
+            choices.add("shards=" + (table.policy().shards() + 1));
         if (isPlain) choices.add("replication=quorum,conflict=lww");
         choices.removeIf(
                 options -> options.startsWith("replication=" + table.policy().replication()));

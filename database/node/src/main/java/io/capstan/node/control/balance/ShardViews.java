@@ -7,6 +7,7 @@ import io.capstan.core.directory.Directory;
 import io.capstan.core.directory.DirectoryEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
@@ -178,6 +179,8 @@ final class ShardViews {
 
     private static Optional<Bytes> boundary(
             TableEntry table, ShardDescriptor shard, Bytes key, Optional<Directory> directory) {
+        if (GatewayTables.whyOneShard(table.name(), table.policy().keepsPrefixes()).isPresent())
+            return Optional.empty();
         if (table.policy().keepsPrefixes()) return SplitJob.partitionStart(shard, key);
         Bytes boundary = boundary(table, shard, key);
         return directory.isEmpty()
