@@ -13,9 +13,11 @@ import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogChangeReads;
+import io.capstan.node.catalog.LostHistory;
 import io.capstan.node.feed.Feeds;
 import io.capstan.node.keys.Attestations;
 import io.capstan.node.keys.Vote;
@@ -26,6 +28,7 @@ import io.capstan.node.replica.WaitingRequests;
 import io.capstan.node.router.CopyGate;
 import io.capstan.node.router.ProgramValidator;
 import io.capstan.node.router.RequestValidator;
+import io.capstan.node.router.SessionPositions;
 import io.capstan.node.router.TransactionValidator;
 import io.capstan.node.statistics.StatisticsCollector;
 import java.util.Optional;
@@ -134,6 +137,17 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
             if (ofCopy.isPresent()) return ofCopy.get();
         }
         if (slot.policy().has(Trait.IN_MEMORY)) return slot.memoryRefusal(request);
+        if (slot.store.mergesConcurrentWrites() && SessionPositions.isSessionRead(request))
+            return new LostHistory(catalog)
+                    .refusal(
+                            slot.shard(),
+                            request.token(),
+                            dot -> slot.store.rows().held().contains(dot),
+                            () ->
+                                    slot.protocol()
+                                            .completeUntil(slot.store.appliedIndex())
+                                            .orElse(HybridTime.ZERO))
+                    .orElse(null);
         // Replicas that merge concurrent writes need no majority; each refuses for itself.
         if (slot.store.mergesConcurrentWrites()) return null;
         return fullDisks

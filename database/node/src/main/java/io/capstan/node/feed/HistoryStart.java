@@ -1,6 +1,5 @@
 package io.capstan.node.feed;
 
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
@@ -9,6 +8,7 @@ import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.LostHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -58,8 +58,6 @@ record HistoryStart(Catalog catalog, TableId table) {
     }
 
     private HybridTime recoveredAt() {
-        return catalog.row(CatalogKeys.RECOVERED)
-                .map(row -> new HybridTime(row.longAt(0)))
-                .orElse(HybridTime.ZERO);
+        return new LostHistory(catalog).recoveredAt();
     }
 }

@@ -26,6 +26,7 @@ import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.BoundsKeys;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.LostHistory;
 import io.capstan.node.control.copy.CopyRows;
 import io.capstan.node.control.epoch.EpochRows;
 import io.capstan.node.control.job.Jobs;
@@ -67,6 +68,11 @@ final class CatalogRewrite {
     /// time.
     void setRecoveryTime(HybridTime time) {
         rows.put(CatalogKeys.RECOVERED, Bytes.ofLong(time.value()));
+        rows.subMap(LostHistory.PREFIX, LostHistory.PREFIX.prefixEnd()).clear();
+    }
+
+    void setLostAfter(ShardDescriptor shard, HybridTime time) {
+        rows.put(LostHistory.key(shard.shard()), LostHistory.value(shard.table(), time));
     }
 
     SortedMap<Bytes, Bytes> rows() {

@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
@@ -160,6 +161,7 @@ final class RecoveryPlan {
     private void recover(TableEntry table, ShardChoice choice, CatalogRewrite rewrite) {
         List<RecoveredShard> shards = choice.of(table);
         tables.put(table.id(), shards);
+        if (!table.policy().has(Trait.IN_MEMORY)) noteLosses(table, shards, rewrite);
         rewrite.setShards(
                 table.id(),
                 shards.stream().map(RecoveredShard::row).toList(),
@@ -171,5 +173,16 @@ final class RecoveryPlan {
                         .toList());
         if (table.policy().has(Trait.ONE_ORDER))
             rewrite.setOneReplica(table, wantedPolicy(table).replicas());
+    }
+
+    private void noteLosses(TableEntry table, List<RecoveredShard> shards, CatalogRewrite rewrite) {
+        SortedMap<ShardId, ShardDescriptor> gone = new TreeMap<>();
+        old.shardsOf(table.id()).values().forEach(shard -> gone.put(shard.shard(), shard));
+        for (RecoveredShard shard : shards) {
+            gone.remove(shard.row().shard());
+            if (shard.loss() != RecoveredShard.Loss.NONE)
+                shard.source().ifPresent(copy -> rewrite.setLostAfter(shard.row(), copy.stamp()));
+        }
+        gone.values().forEach(shard -> rewrite.setLostAfter(shard, HybridTime.ZERO));
     }
 }

@@ -29,6 +29,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.LostHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -101,6 +102,11 @@ public final class RequestValidator {
                 request.operation() instanceof Query
                         && !(request.operation() instanceof Query.Digest);
         if (!atALevel) return Optional.empty();
+        if (SessionPositions.isSessionRead(request)) {
+            Optional<Outcome.Refused> lost =
+                    new LostHistory(catalog).refusal(request.table(), request.token());
+            if (lost.isPresent()) return lost;
+        }
         return catalog.table(request.table())
                 .flatMap(table -> levelRefusal(table, request, catalog));
     }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /// So the position is left out if the session was later in a shard whose bounds this catalog does
 /// not have ([BoundsVersion]). Then the replica must prove the token's time, which holds for all
 /// shards.
-final class SessionPositions {
+public final class SessionPositions {
     private SessionPositions() {}
 
     /// The request with the token that a replica of `shard` may rely on.
@@ -39,7 +39,7 @@ final class SessionPositions {
         return request.withToken(new SessionToken(token.latestTime(), token.dropped(), positions));
     }
 
-    private static boolean isSessionRead(Request request) {
+    public static boolean isSessionRead(Request request) {
         return request.operation() instanceof Query
                 && switch (request.level()) {
                     case Consistency.Causal _,

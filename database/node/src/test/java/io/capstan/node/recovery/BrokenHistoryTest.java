@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.TableId;
 import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.request.AdminOperation;
@@ -65,12 +66,26 @@ class BrokenHistoryTest {
     @Test
     void aReaderOfALostWriteCannotContinueAfterARecovery() {
         TableId table = cluster.create("t", "replication=raft");
+        var kept = (Outcome.Done) cluster.client.put(cluster.n1(), table, "a", "kept");
+        cluster.run(1);
         cluster.world.kill("n1");
         cluster.run(5);
         var lost = (Outcome.Done) cluster.client.put(cluster.world.node("n2"), table, "a", "lost");
         cluster.killAll();
         cluster.recover("n1");
         assertBeginsAfter(table, lost.stamp(), "recovered");
+        assertThat(readAfter(table, kept)).isInstanceOf(Outcome.Done.class);
+        assertThat(readAfter(table, lost).toString()).contains("CAP-1205");
+    }
+
+    private Outcome readAfter(TableId table, Outcome.Done write) {
+        return cluster.client.ask(
+                cluster.n1(),
+                cluster.client
+                        .read(table, "a", Consistency.READ_YOUR_WRITES)
+                        .withToken(
+                                SessionToken.NONE.advance(
+                                        write.shard(), write.position(), write.stamp())));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ApiException;
+import io.capstan.dynamo.value.ErrorType;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueCodec;
 import java.util.ArrayList;
@@ -62,7 +63,12 @@ final class PagedRead {
         if (index.isGlobal() && isConsistent)
             throw ApiException.validation(
                     "Consistent reads are not supported on global secondary indexes");
-        if (index.id() == table.definition().progress().fillingIndex())
+        var progress = table.definition().progress();
+        // With this error the catalog waits for a newer definition, and at last asks the client to
+        // retry.
+        if (progress.rebuild().isRunning() && progress.isIncomplete(index))
+            throw new ApiException(ErrorType.RESOURCE_NOT_FOUND, "Index is being rebuilt: " + name);
+        if (progress.isIncomplete(index))
             throw ApiException.validation(
                     "Cannot read from backfilling global secondary index: " + name);
         return index;

@@ -123,7 +123,8 @@ record TableDescription(TableDefinition table, String arn) {
         List<Json.Obj> indexes =
                 Stream.concat(
                                 table.rules().indexes().stream(),
-                                table.progress().dropping().stream())
+                                table.progress().dropping().stream()
+                                        .filter(old -> table.index(old.name()).isEmpty()))
                         .filter(index -> index.isGlobal() == isGlobal)
                         .map(this::index)
                         .toList();
@@ -143,7 +144,7 @@ record TableDescription(TableDefinition table, String arn) {
                         .put("IndexArn", arn + "/index/" + index.name());
         addSize(json, "IndexSizeBytes", index.id());
         if (!index.isGlobal()) return json;
-        boolean isFilling = index.id() == table.progress().fillingIndex();
+        boolean isFilling = table.progress().isIncomplete(index);
         String status =
                 table.progress().dropping().contains(index)
                         ? "DELETING"

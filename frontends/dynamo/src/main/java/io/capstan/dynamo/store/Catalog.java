@@ -12,7 +12,9 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
+import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ErrorType;
@@ -90,11 +92,19 @@ public final class Catalog {
 
     public Deferred<Optional<TableDefinition>> find(String name) {
         return id().then(id -> storage.get(id, Storage.LATEST, Bytes.utf8(name)))
-                .map(Catalog::definitionIn);
+                .map(this::definitionIn);
     }
 
-    private static Optional<TableDefinition> definitionIn(Optional<Row> row) {
-        return row.map(found -> TableDefinition.decode(found.value()));
+    private Optional<TableDefinition> definitionIn(Optional<Row> row) {
+        return row.map(this::definitionIn);
+    }
+
+    /// All nodes derive the same definition from a recovery. The next change stores it.
+    private TableDefinition definitionIn(Row row) {
+        TableDefinition stored = TableDefinition.decode(row.value());
+        Bytes recovery = node.view().lastRecovery();
+        if (recovery.isEmpty() || !node.view().allows(Feature.HISTORY_EPOCHS)) return stored;
+        return IndexRebuild.afterRecovery(stored, new HybridTime(recovery.longAt(0)).millis());
     }
 
     /// The latest entry, which this node's view may not have yet.
@@ -129,8 +139,7 @@ public final class Catalog {
                                 .map(result -> {
                                     Result.Rows page = (Result.Rows) result;
                                     for (Row row : page.rows())
-                                        if (!visitor.test(TableDefinition.decode(row.value())))
-                                            return true;
+                                        if (!visitor.test(definitionIn(row))) return true;
                                     position[0] = page.continuation();
                                     return position[0].isEmpty();
                                 })));
@@ -223,7 +232,14 @@ public final class Catalog {
                                     throw error;
                                 if (lags == MAX_LAGS)
                                     throw Storage.unavailable(
-                                            "this node cannot reach the table yet");
+                                            latest.stream()
+                                                            .anyMatch(table ->
+                                                                    table.definition()
+                                                                            .progress()
+                                                                            .rebuild()
+                                                                            .isRunning())
+                                                    ? "the global indexes are being rebuilt after a recovery"
+                                                    : "this node cannot reach the table yet");
                                 return (isSame ? storage.pause(LAG_PAUSE) : Deferred.done())
                                         .then(_ -> attempt(latest, operation, lags + 1));
                             });

@@ -10,6 +10,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.dynamo.program.QueuePrograms;
 import io.capstan.dynamo.program.RulePrograms;
+import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
@@ -96,6 +97,8 @@ public final class TableChanges {
                                                                                                 .rules()
                                                                                                 .revision())));
                                             });
+                                if (!definition.progress().changesIndex())
+                                    return record(definition, IndexRebuild::next);
                                 return definition.progress().dropping().isEmpty()
                                         ? fill(table)
                                         : dropIndex(

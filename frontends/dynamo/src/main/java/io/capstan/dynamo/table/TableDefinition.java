@@ -50,20 +50,46 @@ public record TableDefinition(
             long installedRevision,
             long fillRevision,
             int fillingIndex,
-            List<SecondaryIndex> dropping) {
+            List<SecondaryIndex> dropping,
+            IndexRebuild rebuild) {
         public static final Progress NONE = new Progress(0, 0, 0, List.of());
+
+        public Progress(
+                long installedRevision,
+                long fillRevision,
+                int fillingIndex,
+                List<SecondaryIndex> dropping) {
+            this(installedRevision, fillRevision, fillingIndex, dropping, IndexRebuild.NONE);
+        }
 
         public Progress withInstalled(long revision) {
             return new Progress(
-                    Math.max(revision, installedRevision), fillRevision, fillingIndex, dropping);
+                    Math.max(revision, installedRevision),
+                    fillRevision,
+                    fillingIndex,
+                    dropping,
+                    rebuild);
         }
 
         public Progress withFill(long revision, int index) {
-            return new Progress(installedRevision, revision, index, dropping);
+            return new Progress(installedRevision, revision, index, dropping, rebuild);
         }
 
         public Progress withDropping(List<SecondaryIndex> indexes) {
-            return new Progress(installedRevision, fillRevision, fillingIndex, indexes);
+            return new Progress(installedRevision, fillRevision, fillingIndex, indexes, rebuild);
+        }
+
+        Progress with(IndexRebuild next) {
+            return new Progress(installedRevision, fillRevision, fillingIndex, dropping, next);
+        }
+
+        public boolean changesIndex() {
+            return fillRevision != 0 || !dropping.isEmpty();
+        }
+
+        /// Whether the index may lack entries.
+        public boolean isIncomplete(SecondaryIndex index) {
+            return index.id() == fillingIndex || rebuild.isOutdated(index);
         }
     }
 
@@ -99,8 +125,8 @@ public record TableDefinition(
     public boolean isSettled() {
         return state == State.ACTIVE
                 && isInstalled()
-                && progress.fillRevision() == 0
-                && progress.dropping().isEmpty();
+                && !progress.changesIndex()
+                && !progress.rebuild().isRunning();
     }
 
     public TableDefinition with(State changed) {
@@ -148,24 +174,32 @@ public record TableDefinition(
         ValueCodec.writeList(out, streams, (_, stream) -> stream.write(out));
         ValueCodec.writeList(
                 out, tags.entrySet(), (_, tag) -> out.text(tag.getKey()).text(tag.getValue()));
-        return out.bytes(JsonText.print(settings)).take();
+        out.bytes(JsonText.print(settings));
+        IndexRebuild rebuild = progress.rebuild();
+        if (!rebuild.equals(IndexRebuild.NONE))
+            out.varint(rebuild.recoveredMillis()).varint(rebuild.firstGoodId());
+        return out.take();
     }
 
     public static TableDefinition decode(Bytes bytes) {
         WireReader in = ValueCodec.versioned(bytes, VERSION);
-        return new TableDefinition(
-                in.text(),
-                ValueCodec.readChoice(in, State.values()),
-                in.varint(),
-                WriteRules.decode(in.bytes()),
-                new Progress(
+        var table =
+                new TableDefinition(
+                        in.text(),
+                        ValueCodec.readChoice(in, State.values()),
                         in.varint(),
-                        in.varint(),
-                        in.varintAsInt(),
-                        ValueCodec.readList(in, SecondaryIndex::read)),
-                ValueCodec.readList(in, ChangeStream::read),
-                readTags(in),
-                (Json.Obj) JsonText.parse(in.bytes()));
+                        WriteRules.decode(in.bytes()),
+                        new Progress(
+                                in.varint(),
+                                in.varint(),
+                                in.varintAsInt(),
+                                ValueCodec.readList(in, SecondaryIndex::read)),
+                        ValueCodec.readList(in, ChangeStream::read),
+                        readTags(in),
+                        (Json.Obj) JsonText.parse(in.bytes()));
+        return in.remaining() == 0
+                ? table
+                : table.with(table.progress.with(new IndexRebuild(in.varint(), in.varint())));
     }
 
     private static SortedMap<String, String> readTags(WireReader in) {

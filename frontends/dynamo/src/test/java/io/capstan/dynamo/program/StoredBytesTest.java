@@ -13,6 +13,7 @@ import io.capstan.dynamo.expression.Operator;
 import io.capstan.dynamo.expression.Placeholders;
 import io.capstan.dynamo.expression.UpdateParser;
 import io.capstan.dynamo.table.ChangeStream;
+import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.KeySchema;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
@@ -170,5 +171,30 @@ class StoredBytesTest {
                         + " "
                         + output.hex());
         return call.result(output).orElseThrow();
+    }
+
+    @Test
+    void aRecoveryGivesEachGlobalIndexNewRowsOnce() {
+        var before =
+                new TableDefinition(
+                        "t",
+                        TableDefinition.State.ACTIVE,
+                        1,
+                        RULES,
+                        TableDefinition.Progress.NONE,
+                        List.of(),
+                        new TreeMap<>(),
+                        new Json.Obj());
+        TableDefinition told = IndexRebuild.afterRecovery(before, 5);
+        assertThat(told.progress().isIncomplete(GLOBAL)).isTrue();
+        TableDefinition filling = IndexRebuild.next(TableDefinition.decode(told.encode()));
+        assertThat(filling.progress().dropping()).containsExactly(GLOBAL);
+        assertThat(filling.progress().fillingIndex())
+                .isEqualTo(filling.index(GLOBAL.name()).orElseThrow().id());
+        TableDefinition done =
+                IndexRebuild.next(
+                        filling.with(filling.progress().withFill(0, 0).withDropping(List.of())));
+        assertThat(done.encode().hex()).endsWith("7b7d0500");
+        assertThat(IndexRebuild.afterRecovery(done, 5)).isEqualTo(done);
     }
 }

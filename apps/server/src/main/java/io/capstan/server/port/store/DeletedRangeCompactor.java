@@ -1,6 +1,7 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.port.KvBatch;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -9,6 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactionOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -30,6 +34,10 @@ final class DeletedRangeCompactor implements AutoCloseable {
 
     /// The pause before a failed compaction is retried. Most fail because the disk is full.
     private static final long RETRY_MILLIS = 5_000;
+
+    /// A compaction that really does not fit fills the disk for a moment, so it is admitted only
+    /// once a minute.
+    private static final int RETRIES_PER_ADMISSION = 12;
 
     private static final System.Logger LOG = System.getLogger("capstan.store");
 
@@ -77,7 +85,7 @@ final class DeletedRangeCompactor implements AutoCloseable {
     /// RocksDB flushes the range's part in memory first, so the deletion is durable before the rows
     /// are removed.
     private void compact(KvBatch.Change.DeleteRange range) {
-        while (closing.getCount() > 0) {
+        for (long attempt = 0; closing.getCount() > 0; attempt++) {
             try {
                 db.compactRange(
                         db.getDefaultColumnFamily(),
@@ -90,8 +98,33 @@ final class DeletedRangeCompactor implements AutoCloseable {
                         System.Logger.Level.DEBUG,
                         "the compaction of a deleted range failed and will be retried: {0}",
                         e.getMessage());
+                if (attempt % RETRIES_PER_ADMISSION == 0) rewriteSmallestFile();
             }
             if (closesWithin(RETRY_MILLIS)) return;
+        }
+    }
+
+    /// Once a compaction has filled the disk, RocksDB admits none whose input exceeds the free
+    /// space, even if all its rows are deleted. That lasts until there is room for the last one
+    /// that it has admitted. So a small one ends it.
+    private void rewriteSmallestFile() {
+        LiveFileMetaData smallest =
+                db.getLiveFilesMetaData().stream()
+                        .min(Comparator.comparingLong(LiveFileMetaData::size))
+                        .orElse(null);
+        if (smallest == null || closing.getCount() == 0) return;
+        try (CompactionOptions same = new CompactionOptions()) {
+            db.compactFiles(
+                    same.setCompression(CompressionType.LZ4_COMPRESSION),
+                    List.of(smallest.fileName()),
+                    smallest.level(),
+                    0,
+                    null);
+        } catch (RocksDBException e) {
+            LOG.log(
+                    System.Logger.Level.DEBUG,
+                    "no room for a small compaction either: {0}",
+                    e.getMessage());
         }
     }
 
