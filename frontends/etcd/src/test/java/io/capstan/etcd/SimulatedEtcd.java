@@ -14,6 +14,7 @@ import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.space.SpaceLimits;
+import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayCluster;
@@ -22,6 +23,7 @@ import io.capstan.sim.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// A client in gRPC of the gateway on the first node of a simulated cluster.
 final class SimulatedEtcd {
@@ -32,11 +34,15 @@ final class SimulatedEtcd {
     }
 
     SimulatedEtcd(int nodes, SpaceLimits limits, Consumer<World> prepare) {
+        this(nodes, node -> new EtcdGateway(node, () -> 0, limits), prepare);
+    }
+
+    SimulatedEtcd(int nodes, Function<GatewayNode, Gateway> gateway, Consumer<World> prepare) {
         cluster =
                 new GatewayCluster(
                         nodes,
                         GatewayKind.ETCD,
-                        node -> new EtcdGateway(node, () -> 0, limits),
+                        gateway,
                         world -> {
                             world.runShardProgramsWith(
                                     KeyspaceProgram.register(ShardPrograms.BUILT_IN));

@@ -51,6 +51,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
     private final CatalogChangeReads catalogChanges;
     private final Feeds feeds;
     private final FullDisks fullDisks = new FullDisks();
+    private final QueryOutputs outputs = new QueryOutputs();
 
     ReplicaRequests(
             RequestDispatcher requests,
@@ -204,7 +205,7 @@ public final class ReplicaRequests implements ReplicaSlot.OutcomeReceiver {
             if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);
             attestations.answer(relay, request, answer).ifPresent(this::voteReceived);
         } else {
-            replicaAnswered(relay, request.id(), answer);
+            replicaAnswered(relay, request.id(), outputs.limited(request, answer, requests.now()));
         }
     }
 

@@ -256,4 +256,18 @@ final class ShardProgramsTest {
         assertThat(late.host().appliedPeaks().turnBytes()).isBetween(8L << 20, 10L << 20);
         assertThat(late.host().memory().usedBytes()).isZero();
     }
+
+    @Test
+    void oneTurnHoldsOnlySoManyLongOutputs() {
+        client.put(cluster.node(), table, KEY, "x".repeat(1_000_000));
+        TestNode leader = world.node(world.leaderOf(cluster.shardsOf(table).getFirst().shard()));
+        List<Request> reads =
+                IntStream.range(0, 40)
+                        .mapToObj(_ -> cluster.request(table, new Query.Program(call(GET, KEY))))
+                        .toList();
+        reads.forEach(read -> client.send(leader, read));
+        assertThat(reads.stream().map(client::await).filter(Outcome.Done.class::isInstance).count())
+                .isEqualTo(33);
+        assertThat(output(ask(reads.getLast())).length()).isEqualTo(1_000_000);
+    }
 }

@@ -88,8 +88,7 @@ public final class SessionPool {
                 && sessions.stream().noneMatch(each -> each.session.hasRoom());
     }
 
-    /// One turn can answer thousands of reads. Those without memory are dropped at once, and
-    /// refused.
+    /// An answer is charged until its gateway gets it. A read without memory is refused instead.
     private Answer charged(Outcome outcome, Callback callback) {
         MemoryAccount account = memory.openAccount();
         long bytes = outcome instanceof Outcome.Done done ? bytesOf(done.result()) : 0;
