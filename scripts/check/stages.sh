@@ -47,10 +47,11 @@ stage_counts() { # LOG VERDICT
         END { if (verdict != "ok" && failed == 0) failed = 1; print passed, failed + 0, skipped + 0 }' "$1"
 }
 
+# The tests that have failed, or else the end of the log.
 show_end() {
-    echo "  --- the end of $1:"
-    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: | :: (STARTED|SUCCESSFUL)$|^\s*$' "$1" || true; } |
-        tail -n 40 | sed 's/^/  | /'
+    echo "  --- from $1:"
+    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: | :: (STARTED|SUCCESSFUL)$|^\s*$' "$1" || true; } >"$1.short"
+    { grep -m 10 -A 8 ' :: FAILED$' "$1.short" || tail -n 40 "$1.short"; } | sed 's/^/  | /'
 }
 
 # together FUNCTION...: runs them at the same time, each in its own shell, and waits for all.
