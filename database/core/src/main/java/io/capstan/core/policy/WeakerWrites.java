@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.quorum.ReplicaCount;
 
 /// Says where a write may ask for fewer replicas than its table's `write_quorum`. A silent replica
@@ -24,7 +25,7 @@ public final class WeakerWrites {
     /// Whether a write that names this count gets the table's instead.
     public static boolean isRaised(String table, TablePolicy policy, ReplicaCount asked) {
         if (asked.equals(ReplicaCount.AS_TABLE)
-                || policy.quorum().isEmpty()
+                || policy.has(Trait.ONE_ORDER)
                 || !areExcluded(table, policy)) return false;
         var sizes = new QuorumSizes(policy);
         return sizes.writesLocally(ReplicaCount.AS_TABLE)
