@@ -85,7 +85,7 @@ public final class OperationsTable {
                 .replaceAll(
                         "(table )?'?[\\w.-]*(orders|sql\\.|cql[.-]|dynamodb[.-]|etcd\\.)[\\w.-]*'?",
                         "the table")
-                .replaceAll("\\bn\\d+\\b", "a node")
+                .replaceAll("\\bn\\d+\\b", "that node")
                 .replaceAll("\\bs\\d+\\b", "S");
     }
 }

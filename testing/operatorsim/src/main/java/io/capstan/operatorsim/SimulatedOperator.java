@@ -73,7 +73,7 @@ final class SimulatedOperator implements Operator {
                         choose(Action.SPLIT, Action.BACKUP));
         if (isTour) lanes.forEach(lane -> lane.forEach(this::perform));
         else lanes.stream().map(this::startLane).toList().forEach(Runnable::run);
-        subject.clients.stop();
+        subject.clients.writeThroughEachNode();
         cluster.set("splitting=off,balancing=off");
         subject.awaitJobs();
     }

@@ -22,14 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A DynamoDB table. With a log it has a global index, a stream and a time to live, and a third of
 /// its keys is written in transactions.
-record DynamoTable(Cluster cluster, String name, String replication) implements Application {
+record DynamoTable(Cluster cluster, String name, boolean hasLog) implements Application {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final String CONSISTENT = ",'ConsistentRead':true";
     static final String NOT_FOUND = "ResourceNotFoundException";
 
-    private boolean hasLog() {
-        return !replication.equals("quorum");
-    }
+    
 
     @Override
     public void create() {
@@ -44,7 +42,7 @@ record DynamoTable(Cluster cluster, String name, String replication) implements 
                 "#,'BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
                         + "'Tags':[{'Key':'capstan:slots','Value':'2'},{'Key':'capstan:shards','Value':'1'},"
                         + "{'Key':'capstan:replication','Value':'"
-                        + replication
+                        + (hasLog ? "raft" : "quorum")
                         + "'}],'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'}"
                         + extras,
                 "ResourceInUseException");

@@ -110,11 +110,11 @@ public record Kind(
                     beside(
                             "dynamodb",
                             "dynamodb",
-                            (cluster, table) -> new DynamoTable(cluster, table, "raft")),
+                            (cluster, table) -> new DynamoTable(cluster, table, true)),
                     beside(
                             "dynamodb",
                             "dynamodb-quorum",
-                            (cluster, table) -> new DynamoTable(cluster, table, "quorum")),
+                            (cluster, table) -> new DynamoTable(cluster, table, false)),
                     beside("etcd", "etcd", EtcdKeys::new));
 
     private static Kind keyValues(String name, String protocol, String policy, Promise promise) {

@@ -1,5 +1,6 @@
 package io.capstan.operatorsim.law;
 
+import io.capstan.sim.world.SimNode;
 import io.capstan.core.random.Randomness;
 import io.capstan.operatorsim.application.Application;
 import io.capstan.operatorsim.application.Item;
@@ -29,7 +30,7 @@ public final class Clients {
     private static final int LONG_TTL_SECONDS = 3_600;
     private static final int HOT_KEYS = 12;
 
-    private final Threads threads;
+    private final Cluster cluster; private final Threads threads;
     private final Randomness random;
     private final Application application;
     private final Kind.Promise promise;
@@ -41,7 +42,7 @@ public final class Clients {
     private int keyWithTableTtl;
 
     public Clients(Cluster cluster, Application application, Kind.Promise promise) {
-        threads = cluster.threads;
+        this.cluster = cluster; threads = cluster.threads;
         random = cluster.random.stream("clients");
         this.application = application;
         this.promise = promise;
@@ -81,7 +82,14 @@ public final class Clients {
         for (int i = 0; i < count; i++) threads.retry("a write", this::write);
     }
 
-    public void write() {
+    /// Stops the clients. Otherwise a retry through another node would hide one that no longer serves.
+public void writeThroughEachNode() {
+stop();
+List<Integer> places = cluster.machines.all().stream().map(SimNode::place).toList();
+for (int place : places) { cluster.avoid(places.stream().filter(other -> other != place).toList()); write(2); }
+cluster.avoid(List.of()); }
+
+public void write() {
         List<Integer> keys =
                 history.settledKeys(threads.nowMillis(), application.reusesDeletedKeys());
         if (keyWithTableTtl > 0 || random.below(HOT_KEYS) >= keys.size()) insert();

@@ -195,12 +195,13 @@ public final class BackupActions {
     }
 
     private void restore(List<SavedTable> tables, boolean replaces) {
-        var options =
+        // A small memory table cannot have more shards.
+boolean setsShards = subject.random.nextBoolean() && tables.stream().noneMatch(table -> table.options().containsKey("max_bytes"));
+var options =
                 new RestoreOptions(
                         Map.of(),
                         Optional.empty(),
-                        Optional.of(1 + subject.random.below(3))
-                                .filter(_ -> subject.random.nextBoolean()),
+                        Optional.of(1 + subject.random.below(3)).filter(_ -> setsShards),
                         replaces,
                         false,
                         Protocols.REGISTRY);
@@ -234,7 +235,7 @@ public final class BackupActions {
     private void resumeFrom(Backup backup, String when) {
         clients.rewind(backup.fromMillis(), backup.toMillis());
         forgetBackups();
-        clients.write(8);
+        clients.writeThroughEachNode();
         clients.audit(when);
         subject.awaitReplicas();
     }

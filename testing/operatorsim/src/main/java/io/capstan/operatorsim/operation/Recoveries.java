@@ -78,7 +78,7 @@ public final class Recoveries {
         growAgain(places, plan);
 
         threads.retry("the repair after a recovery", subject.application::repairAfterRecovery);
-        clients.write(8);
+        clients.writeThroughEachNode();
         clients.audit("after a recovery");
         threads.retry("continuing a session", sessionCheck);
     }
