@@ -63,7 +63,9 @@ public final class CatalogFetcher implements CatalogActor {
     /// A request did not fit the catalog. Returns whether a read is due.
     public boolean catalogIsStale() {
         newestRequired = true;
-        return isFetchDue();
+        // The request would be refused before the wait for the local replica's progress ends.
+        return isFetchDue()
+                || (watchingProgress && pendingCall == null && peerVersionSeen > catalog.version());
     }
 
     /// Asks for a linearizable read that begins after this call, even if a local replica has the

@@ -6,6 +6,7 @@ import io.capstan.dynamo.program.StreamProgram;
 import io.capstan.dynamo.program.StreamRecord;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Deferred;
+import io.capstan.dynamo.store.Storage;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.ChangeStream;
 import io.capstan.dynamo.table.RowKeys;
@@ -269,7 +270,13 @@ final class StreamOperations {
                 .call(
                         found.table(),
                         StreamProgram.call(
-                                rules, rules.slots().prefix(slot), found.stream(), from, limit));
+                                rules, rules.slots().prefix(slot), found.stream(), from, limit))
+                .recover(error -> {
+                    // The table has just been found, and a consumer gives up a stream that is not.
+                    throw error.type() == ErrorType.RESOURCE_NOT_FOUND
+                            ? Storage.unavailable("this node cannot reach the table yet")
+                            : error;
+                });
     }
 
     static Deferred<Json.Obj> getRecords(Call call) {

@@ -145,7 +145,7 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
         return new ApiException(ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found");
     }
 
-    static ApiException unavailable(String reason) {
+    public static ApiException unavailable(String reason) {
         return new ApiException(
                 ErrorType.SERVICE_UNAVAILABLE, "The request had no effect: " + reason);
     }

@@ -51,7 +51,7 @@ public interface Application {
     }
 
     /// A new reader of its changes; empty if the protocol has none.
-    default Optional<Follower> follower() {
+    default Optional<ChangeReader> follower() {
         return Optional.empty();
     }
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param regions empty for `SimpleStrategy`; `eu` for all replicas there; `eu,us` for one of them
 ///   in `us`
 record CqlTable(Cluster cluster, String name, String regions) implements Application {
-    private static final Duration TIMEOUT = Duration.ofSeconds(15); private static final long QUICK_READ_MILLIS = 500;
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final long QUICK_READ_MILLIS = 500;
 
     /// The indexed column has so many values.
     private static final int GROUPS = 2;
@@ -111,7 +112,8 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
     @Override
     public SortedMap<Integer, Item> read() {
         SortedMap<Integer, Item> rows = new TreeMap<>();
-        long begun = cluster.threads.nowMillis(); for (List<@Nullable Long> row :
+        long begun = cluster.threads.nowMillis();
+        for (List<@Nullable Long> row :
                 execute("SELECT k, v, TTL(v), toUnixTimestamp(now()) FROM #.t"))
             rows.put(
                     (int) at(row, 0),
@@ -119,8 +121,12 @@ record CqlTable(Cluster cluster, String name, String regions) implements Applica
                             at(row, 1),
                             row.get(2) == null ? Item.NEVER : at(row, 3) + 1_000 * at(row, 2)));
         // `TTL` counts from the start of the statement, and `now` may be its end.
-if (cluster.threads.nowMillis() - begun > QUICK_READ_MILLIS) rows.replaceAll((_, item) -> item.expiryMillis() == Item.NEVER ? item : new Item(item.value(), Item.SOME_TIME));
-return rows;
+        if (cluster.threads.nowMillis() - begun > QUICK_READ_MILLIS)
+            rows.replaceAll((_, item) ->
+                    item.expiryMillis() == Item.NEVER
+                            ? item
+                            : new Item(item.value(), Item.SOME_TIME));
+        return rows;
     }
 
     @Override

@@ -27,8 +27,6 @@ record DynamoTable(Cluster cluster, String name, boolean hasLog) implements Appl
     private static final String CONSISTENT = ",'ConsistentRead':true";
     static final String NOT_FOUND = "ResourceNotFoundException";
 
-    
-
     @Override
     public void create() {
         String extras =
@@ -155,7 +153,7 @@ record DynamoTable(Cluster cluster, String name, boolean hasLog) implements Appl
     }
 
     @Override
-    public Optional<Follower> follower() {
+    public Optional<ChangeReader> follower() {
         return hasLog() ? Optional.of(new StreamConsumer(this)) : Optional.empty();
     }
 

@@ -150,12 +150,12 @@ final class EtcdKeys implements Application {
     }
 
     @Override
-    public Optional<Follower> follower() {
+    public Optional<ChangeReader> follower() {
         return Optional.of(new Watcher());
     }
 
     /// Reads the keys, and then watches them from the revision after the last that it has seen.
-    private final class Watcher implements Follower {
+    private final class Watcher implements ChangeReader {
         private long seen;
 
         @Override

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /// Follows a feed, and continues from its cursor, or else from its resolved time.
-final class KeyValueFollower implements Follower {
+final class KeyValueFollower implements ChangeReader {
     static final Duration WAIT = Duration.ofMillis(300);
 
     private final Cluster cluster;

@@ -208,7 +208,7 @@ class KeyValues implements Application {
     }
 
     @Override
-    public Optional<Follower> follower() {
+    public Optional<ChangeReader> follower() {
         return Optional.of(new KeyValueFollower(cluster, name));
     }
 }

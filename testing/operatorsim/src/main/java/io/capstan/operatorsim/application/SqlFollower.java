@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /// Follows the feed of a SQL table, and continues from its cursor.
-final class SqlFollower implements Follower {
+final class SqlFollower implements ChangeReader {
     private final Cluster cluster;
     private final String database;
     private final String table;

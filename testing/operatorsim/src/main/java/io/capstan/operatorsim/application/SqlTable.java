@@ -119,7 +119,7 @@ record SqlTable(Cluster cluster, String name, String clause) implements Applicat
     }
 
     @Override
-    public Optional<Follower> follower() {
+    public Optional<ChangeReader> follower() {
         return Optional.of(new SqlFollower(cluster, DATABASE, name));
     }
 

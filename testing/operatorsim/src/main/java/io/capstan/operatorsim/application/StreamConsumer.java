@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Scans a DynamoDB table, reads its stream from the beginning, and continues after its last
 /// sequence numbers.
-final class StreamConsumer implements Follower {
+final class StreamConsumer implements ChangeReader {
     private static final String[] REFUSALS = {DynamoTable.NOT_FOUND, "TrimmedDataAccessException"};
 
     private final DynamoTable table;

@@ -1,6 +1,5 @@
 package io.capstan.operatorsim.law;
 
-import io.capstan.sim.world.SimNode;
 import io.capstan.core.random.Randomness;
 import io.capstan.operatorsim.application.Application;
 import io.capstan.operatorsim.application.Item;
@@ -9,6 +8,7 @@ import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +30,8 @@ public final class Clients {
     private static final int LONG_TTL_SECONDS = 3_600;
     private static final int HOT_KEYS = 12;
 
-    private final Cluster cluster; private final Threads threads;
+    private final Cluster cluster;
+    private final Threads threads;
     private final Randomness random;
     private final Application application;
     private final Kind.Promise promise;
@@ -42,7 +43,8 @@ public final class Clients {
     private int keyWithTableTtl;
 
     public Clients(Cluster cluster, Application application, Kind.Promise promise) {
-        this.cluster = cluster; threads = cluster.threads;
+        this.cluster = cluster;
+        threads = cluster.threads;
         random = cluster.random.stream("clients");
         this.application = application;
         this.promise = promise;
@@ -82,14 +84,19 @@ public final class Clients {
         for (int i = 0; i < count; i++) threads.retry("a write", this::write);
     }
 
-    /// Stops the clients. Otherwise a retry through another node would hide one that no longer serves.
-public void writeThroughEachNode() {
-stop();
-List<Integer> places = cluster.machines.all().stream().map(SimNode::place).toList();
-for (int place : places) { cluster.avoid(places.stream().filter(other -> other != place).toList()); write(2); }
-cluster.avoid(List.of()); }
+    /// Stops the clients. Otherwise a retry through another node would hide one that no longer
+    /// serves.
+    public void writeThroughEachNode() {
+        stop();
+        List<Integer> places = cluster.machines.all().stream().map(SimNode::place).toList();
+        for (int place : places) {
+            cluster.avoid(places.stream().filter(other -> other != place).toList());
+            write(2);
+        }
+        cluster.avoid(List.of());
+    }
 
-public void write() {
+    public void write() {
         List<Integer> keys =
                 history.settledKeys(threads.nowMillis(), application.reusesDeletedKeys());
         if (keyWithTableTtl > 0 || random.below(HOT_KEYS) >= keys.size()) insert();

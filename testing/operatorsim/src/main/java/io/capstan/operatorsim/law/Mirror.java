@@ -1,7 +1,7 @@
 package io.capstan.operatorsim.law;
 
 import io.capstan.operatorsim.application.Application;
-import io.capstan.operatorsim.application.Follower;
+import io.capstan.operatorsim.application.ChangeReader;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Refusal;
 import io.capstan.operatorsim.cluster.Threads;
@@ -20,7 +20,7 @@ public final class Mirror {
     private final Application application;
     private final SortedMap<Integer, Long> rows = new TreeMap<>();
     private final boolean isLossy;
-    private Optional<Follower> follower;
+    private Optional<ChangeReader> follower;
     private boolean mayBeRefused;
     private boolean isHistoryBreaking;
     private boolean isCompacted;
@@ -49,7 +49,7 @@ public final class Mirror {
 
     /// The table was created anew. A mere time says nothing about that, so its owner must know.
     public void tableIsNew() {
-        if (follower.filter(Follower::keepsOnlyTime).isPresent()) restart();
+        if (follower.filter(ChangeReader::keepsOnlyTime).isPresent()) restart();
     }
 
     /// Empty if the table offers no changes.

@@ -196,8 +196,11 @@ public final class BackupActions {
 
     private void restore(List<SavedTable> tables, boolean replaces) {
         // A small memory table cannot have more shards.
-boolean setsShards = subject.random.nextBoolean() && tables.stream().noneMatch(table -> table.options().containsKey("max_bytes"));
-var options =
+        boolean setsShards =
+                subject.random.nextBoolean()
+                        && tables.stream()
+                                .noneMatch(table -> table.options().containsKey("max_bytes"));
+        var options =
                 new RestoreOptions(
                         Map.of(),
                         Optional.empty(),
