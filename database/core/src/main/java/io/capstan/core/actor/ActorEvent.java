@@ -15,6 +15,9 @@ public sealed interface ActorEvent {
     /// [ReplicaId#NONE] if it knows none.
     record LeaderKnown(ReplicaId leader, NodeId node, long term) implements ActorEvent {}
 
+    /// The leader of this term has asked another replica to succeed it. Both publish this.
+    record LeadershipOffered(long term) implements ActorEvent {}
+
     /// The publisher now uses this descriptor. A descriptor takes effect when it is appended;
     /// `committed` tells whether the group has agreed on it.
     record DescriptorInForce(ShardDescriptor descriptor, boolean committed) implements ActorEvent {}

@@ -136,7 +136,9 @@ public enum Feature {
     /// state.
     UPDATE_ARCHIVES(14),
     /// The steps of etcd's and DynamoDB's programs that end by what they have examined.
-    BOUNDED_STEPS(14);
+    BOUNDED_STEPS(14),
+    /// The requests that hand locks to a new leader, release single keys, or pass a lock's queue.
+    LOCK_HANDOVER(14);
 
     private final int since;
 

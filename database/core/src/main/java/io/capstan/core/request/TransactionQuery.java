@@ -1,5 +1,7 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTime;
@@ -46,6 +48,20 @@ public sealed interface TransactionQuery extends Query {
     }
 
     record ReleaseLocks(Attempt attempt) implements TransactionQuery {}
+
+    /// Releases the locks on these keys, and the attempt's place in a queue.
+    record UnlockKeys(Attempt attempt, List<Bytes> keys) implements TransactionQuery {
+        public UnlockKeys { keys = List.copyOf(keys); }
+    }
+
+    /// Grants the lock that the attempt waits for, if only other waiters are in the way. That ends
+    /// a deadlock without a victim.
+    record PassQueue(Attempt attempt) implements TransactionQuery {}
+
+    /// The leader of `term` gives its locks to its successor, in `parts` requests.
+    record HandOverLocks(long term, int part, int parts, List<HeldLocks> locks) implements TransactionQuery {
+        public HandOverLocks { locks = List.copyOf(locks); }
+    }
 
     /// Asks for the outcome that the shard has recorded.
     record FindOutcome(Attempt attempt) implements TransactionQuery {}

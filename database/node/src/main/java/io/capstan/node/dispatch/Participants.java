@@ -1,5 +1,10 @@
 package io.capstan.node.dispatch;
 
+import java.time.Duration;
+import io.capstan.core.format.Feature;
+import io.capstan.core.request.Operation;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
@@ -78,7 +83,12 @@ public final class Participants implements HostPart {
         deadlines.opened(slot);
     }
 
-    /// The replica has been opened, or has installed a snapshot: finds out which versions it has.
+    void leadershipOffered(ReplicaSlot<?> slot, long term) {
+if (slot.policy().has(Trait.TRANSACTIONS) && !slot.shard().equals(ShardId.SYSTEM)
+ && catalog.versionRefusal(Feature.LOCK_HANDOVER, "handing locks over").isEmpty())
+ slot.participant().leadershipOffered(term); }
+
+/// The replica has been opened, or has installed a snapshot: finds out which versions it has.
     void stateReplaced(ReplicaSlot<?> slot) {
         if (!slot.store.mergesConcurrentWrites())
             slot.versionsKeptSince(
@@ -122,13 +132,15 @@ public final class Participants implements HostPart {
     }
 
     /// Sends a command of the node itself to the slot's shard. Nobody waits for its answer.
-    private void propose(ReplicaSlot<?> slot, Function<RequestTag, Command> command) {
+    private void propose(ReplicaSlot<?> slot, Function<RequestTag, Command> command) { send(slot, OWN_COMMAND_TIMEOUT_MILLIS, command); }
+
+private void send(ReplicaSlot<?> slot, long timeoutMillis, Function<RequestTag, ? extends Operation> operation) {
         CurrentTime now = requests.now();
         RequestTag tag =
                 new RequestTag(
                         new RequestId(client, ++lastRequestNumber),
                         0,
-                        now.hybrid().plusMillis(OWN_COMMAND_TIMEOUT_MILLIS));
+                        now.hybrid().plusMillis(timeoutMillis));
         Request request =
                 new Request(
                         tag,
@@ -139,7 +151,7 @@ public final class Participants implements HostPart {
                         Consistency.LINEARIZABLE,
                         SessionToken.NONE,
                         TraceContext.NONE,
-                        command.apply(tag));
+                        operation.apply(tag));
         requests.router().requested(now, request, 0);
     }
 
@@ -177,7 +189,11 @@ public final class Participants implements HostPart {
             slot.actor.offer(new ActorInput.RequestReceived<>(request));
         }
 
-        @Override
+        @Override public void tellLeader(TransactionQuery message, Duration timeout) { send(slot, timeout.toMillis(), _ -> message); }
+
+@Override public void requestAgain(Request request) { slot.requested(request); }
+
+@Override
         public Outcome read(Query query) {
             return slot.read(query);
         }

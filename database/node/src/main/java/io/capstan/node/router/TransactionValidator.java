@@ -23,7 +23,10 @@ public final class TransactionValidator {
         Optional<Outcome.Refused> tooEarly =
                 catalog.versionRefusal(Feature.TRANSACTIONS, "a transaction");
         if (tooEarly.isPresent()) return tooEarly;
-        if (stages(request.operation())) {
+        if (changesLocks(request.operation())) {
+tooEarly = catalog.versionRefusal(Feature.LOCK_HANDOVER, "this change of locks");
+if (tooEarly.isPresent()) return tooEarly; }
+if (stages(request.operation())) {
             tooEarly = catalog.versionRefusal(Feature.STAGED_WRITES, "a staged transaction");
             if (tooEarly.isPresent()) return tooEarly;
         }
@@ -45,7 +48,10 @@ public final class TransactionValidator {
         return Optional.empty();
     }
 
-    private static boolean stages(Operation operation) {
+    private static boolean changesLocks(Operation operation) {
+return operation instanceof TransactionQuery.UnlockKeys || operation instanceof TransactionQuery.PassQueue || operation instanceof TransactionQuery.HandOverLocks; }
+
+private static boolean stages(Operation operation) {
         return (operation instanceof CommitRequest commit && commit.staging().isPresent())
                 || (operation instanceof TransactionQuery.Read read && read.staged().isPresent());
     }

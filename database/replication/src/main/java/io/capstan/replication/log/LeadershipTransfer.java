@@ -1,5 +1,6 @@
 package io.capstan.replication.log;
 
+import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -101,7 +102,7 @@ public final class LeadershipTransfer {
         state.mark(LogMark.TRANSFER_SENT);
         if (leader.lease.holds(state.now)) state.mark(LogMark.LEASE_VOIDED_BY_TRANSFER);
         leader.lease.release();
-        state.out.send(target.address, state.messages.timeoutNow(state.term()));
+        offerTo(target);
         pendingTransfer = new PendingTransfer(now.target(), now.request(), true);
     }
 
@@ -118,12 +119,16 @@ public final class LeadershipTransfer {
         if (best == null || !replica.canBeSucceeded(leader)) return false;
         leader.lease.release();
         if (best.match() >= state.commit)
-            state.out.send(best.address, state.messages.timeoutNow(state.term()));
+            offerTo(best);
         replica.leadership.stepDown(why);
         return true;
     }
 
-    public void timerFired() {
+    private void offerTo(Progress successor) {
+state.out.publish(new ActorEvent.LeadershipOffered(state.term()));
+state.out.send(successor.address, state.messages.timeoutNow(state.term())); }
+
+public void timerFired() {
         PendingTransfer ended = pendingTransfer;
         if (ended == null) return;
         pendingTransfer = null;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants
 /// 1. The holders of a lock are compatible with each other.
 /// 2. A transaction waits in at most one queue.
-/// 3. Only a holder passes the queue, when it asks for stronger access. Behind a transaction that
-///    waits for it, it would wait for ever.
+/// 3. A transaction passes the queue only where it would wait for ever: as a holder that asks for
+///    stronger access, or because it has found a deadlock.
 /// 4. The first in a queue cannot be granted the lock yet. So a lock without holders has no queue,
 ///    and is removed.
 final class LockTable {
@@ -110,7 +110,19 @@ final class LockTable {
         return access.and(has) == has;
     }
 
-    boolean tryLock(TransactionId transaction, Bytes key, Access access) {
+    Access accessOf(TransactionId holder, Bytes key) { return Objects.requireNonNull(Objects.requireNonNull(locks.get(key)).holders.get(holder)); }
+
+/// Grants the lock that the transaction waits for, if its holders allow that.
+void passQueue(TransactionId transaction) {
+Waiter waiter = waiters.get(transaction);
+if (waiter == null) return;
+RowLock lock = Objects.requireNonNull(locks.get(waiter.key()));
+if (!lock.admits(transaction, waiter.access())) return;
+lock.queue.remove(waiter);
+lock.queue.addFirst(waiter);
+advanceQueue(waiter.key(), lock); }
+
+boolean tryLock(TransactionId transaction, Bytes key, Access access) {
         if (!isAvailable(transaction, key, access)) return false;
         grant(transaction, key, access);
         return true;

@@ -46,12 +46,14 @@ public final class Participant {
     private final SnapshotReads snapshotReads;
     private final StagingHeartbeats heartbeats;
     private final StagedLocks stagedLocks;
-    private LockRequests locks;
+    private final LockHandover handover;
+private LockRequests locks;
     private boolean isLeader;
 
     public Participant(ParticipantContext context) {
         this.context = context;
-        heartbeats = new StagingHeartbeats(context);
+        handover = new LockHandover(context);
+heartbeats = new StagingHeartbeats(context);
         stagedLocks = new StagedLocks(context, heartbeats);
         waiters = new PreparedWaiters(context, heartbeats);
         programQueries = new ProgramQueries(context);
@@ -69,13 +71,20 @@ public final class Participant {
         if (leads == isLeader) return;
         isLeader = leads;
         locks.submitWaiting();
+if (!leads) handover.steppedDown(locks);
         heartbeats.forgetAll();
         if (!leads) programQueries.leaderLost();
         locks = new LockRequests(context);
         if (needsTicks()) context.requestTicks();
     }
 
-    /// The transactions that hold or await a lock on one of these keys, or have locked the whole
+    /// This replica has asked another to succeed it as the leader of this term, or was asked.
+public void leadershipOffered(long term) { handover.offered(term, isLeader); }
+
+/// Whether a new request must wait for the locks of the previous leader. It then comes again.
+public boolean holdsBack(Request request) { return handover.holdsBack(request); }
+
+/// The transactions that hold or await a lock on one of these keys, or have locked the whole
     /// shard against writers.
     public SortedSet<TransactionId> lockOwners(Predicate<Bytes> keys) {
         return locks.ownersOf(keys);
@@ -88,6 +97,7 @@ public final class Participant {
 
     /// A new request has arrived.
     public void requested(Request request) {
+if (holdsBack(request)) return;
         Operation operation = request.operation();
         if (!isLeader) context.submit(request);
         else if (operation instanceof TransactionQuery query) transactionQuery(request, query);
@@ -112,7 +122,7 @@ public final class Participant {
                 else if (!stagedLocks.takesLock(request, read.target(), read.lock().get()))
                     locks.lock(request, read.target(), read.lock().get());
             }
-            case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _ ->
+            case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _, TransactionQuery.UnlockKeys _, TransactionQuery.PassQueue _, TransactionQuery.HandOverLocks _ ->
                     answer(request, query);
             case TransactionQuery.FindOutcome _, TransactionQuery.ListActivity _ ->
                     context.submit(request);
@@ -195,7 +205,10 @@ public final class Participant {
                 heartbeats.ended(release.attempt());
                 reply(request, Result.WRITTEN);
             }
-            case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
+            case TransactionQuery.UnlockKeys unlock -> { locks.unlock(unlock.attempt(), unlock.keys()); reply(request, Result.WRITTEN); }
+case TransactionQuery.PassQueue(Attempt attempt) -> { locks.passQueue(attempt); reply(request, Result.WRITTEN); }
+case TransactionQuery.HandOverLocks part -> { handover.received(part, locks); reply(request, Result.WRITTEN); }
+case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
             case TransactionQuery.ListActivity(boolean showsVotes) ->
                     reply(request, new TransactionResult.Activities(activities(showsVotes)));
         }
@@ -279,7 +292,8 @@ public final class Participant {
 
     /// An aborted attempt keeps its locks for the next one.
     private void applied(TransactionCommand step, Result result) {
-        if (step instanceof TransactionCommand.Commit commit
+if (handover.isReceiving()) handover.postpone(() -> applied(step, result));
+else if (step instanceof TransactionCommand.Commit commit
                 && result instanceof TransactionResult.Committed) locks.release(commit.attempt());
         else if (step instanceof TransactionCommand.Finish finish
                 && finish.commitTime().isPresent()) locks.release(finish.attempt());
@@ -298,7 +312,9 @@ public final class Participant {
 
     /// Time has passed. Returns whether further ticks are needed.
     public boolean tick() {
-        locks.tick();
+        handover.tick();
+// Renewals are held back too, so no lease may end.
+if (!handover.isReceiving()) locks.tick();
         heartbeats.tick();
         stagedLocks.tick();
         waiters.tick(isLeader);
@@ -307,7 +323,7 @@ public final class Participant {
     }
 
     private boolean needsTicks() {
-        return !locks.isEmpty()
+        return !locks.isEmpty() || handover.isReceiving()
                 || !waiters.isEmpty()
                 || !stagedLocks.isEmpty()
                 || !programQueries.isEmpty()

@@ -1,5 +1,7 @@
 package io.capstan.transaction.participant;
 
+import java.time.Duration;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
@@ -31,6 +33,12 @@ public interface ParticipantContext {
 
     /// Passes the request to the replication protocol.
     void submit(Request request);
+
+/// Treats a request that was held back as if it arrived now.
+void requestAgain(Request request);
+
+/// Sends a message to the shard's leader, once there is one. Nobody waits for the answer.
+void tellLeader(TransactionQuery message, Duration timeout);
 
     /// Answers a plain query from the current state.
     Outcome read(Query query);
