@@ -63,6 +63,7 @@ public final class ClusterStore implements KvDatabase {
     private final HeldVersions heldVersions;
     private final RowUpdates updates;
     private final LockModes lockModes;
+    private final NodeLocks nodeLocks;
     private final NotificationFeeds notifications;
     private final RecentOutages outages;
     private final LoopWaits loop;
@@ -89,6 +90,7 @@ public final class ClusterStore implements KvDatabase {
         updates = new RowUpdates(this, client.runtime());
         notifications = new NotificationFeeds(client);
         lockModes = new LockModes(client, keyspaces);
+        nodeLocks = new NodeLocks(client);
         outages = new RecentOutages(client.runtime());
         loop = new LoopWaits(client.runtime());
     }
@@ -108,6 +110,8 @@ public final class ClusterStore implements KvDatabase {
                                 copies,
                                 proofs,
                                 lockModes,
+                                nodeLocks,
+                                limit.owner(),
                                 new StepWaiter(transaction, wait, loop),
                                 onWrite);
         return level instanceof Consistency.Eventual

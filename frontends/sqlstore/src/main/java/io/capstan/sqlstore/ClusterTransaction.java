@@ -13,11 +13,13 @@ import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.LockOwner;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ final class ClusterTransaction implements KvTransaction {
     private final StepWaiter waiter;
     private final ExpectedRowChecks expectations;
     private final ClusterStaging staging;
+    private final ClusterLocks locks;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final DroppingWrites drops = new DroppingWrites();
     private final Runnable onWrite;
@@ -61,6 +64,8 @@ final class ClusterTransaction implements KvTransaction {
             VersionCopies copies,
             RememberedProofs proofs,
             LockModes lockModes,
+            NodeLocks nodeLocks,
+            @Nullable LockOwner owner,
             StepWaiter waiter,
             Runnable onWrite) {
         this.onWrite = onWrite;
@@ -73,6 +78,9 @@ final class ClusterTransaction implements KvTransaction {
         expectations =
                 new ExpectedRowChecks(transaction, isolation, tables, shards, proofs, waiter);
         staging = new ClusterStaging(transaction, keyspaces, tables, waiter, this::noteWrite);
+        locks =
+                new ClusterLocks(
+                        transaction, keyspaces, tables, waiter, lockModes, nodeLocks, owner);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
@@ -242,6 +250,11 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+    public KvLocks locks() {
+        return locks;
+    }
+
+    @Override
     public void put(String keyspace, Bytes key, Bytes value) {
         staging.makeRoom(keyspace, 1);
         noteWrite();
@@ -313,6 +326,7 @@ final class ClusterTransaction implements KvTransaction {
         try {
             if (!waiter.hasBegunCommit()) keyspaces.runOnAnyThread(this::prepareCommit);
             keyspaces.runOnAnyThread(waiter::commit);
+            locks.transactionEnded();
         } catch (RuntimeException failure) {
             waiter.requireThread();
             expectations.commitFailed();
@@ -330,6 +344,7 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public void rollback() {
+        locks.transactionEnded();
         waiter.rollback();
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvStaging;
@@ -191,6 +192,11 @@ final class EventualTransaction implements KvTransaction {
     @Override
     public @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode) {
         return forWriting().lockNoWait(keyspace, key, mode);
+    }
+
+    @Override
+    public KvLocks locks() {
+        return ordinary.locks();
     }
 
     @Override

@@ -70,6 +70,15 @@ final class StepWaiter {
         throw loop.until(step, this::givesUp);
     }
 
+    /// Waits, on any thread, for something that is no step of this transaction and cannot fail.
+    <T> T awaitForeign(CompletableFuture<T> work) {
+        if (work.isDone()) return work.join();
+        if (loop.isOnLoop())
+            throw limit.maySuspend() ? loop.until(work, _ -> true) : Suspension.NEEDS_THREAD;
+        while (!endsWithin(work, CHECK_MILLIS)) limit.check();
+        return work.join();
+    }
+
     /// The call that was suspended has returned, or will not be made again.
     void forgetSuspended() {
         suspended.clear();

@@ -19,6 +19,7 @@ import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
 import io.capstan.sqlsim.program.EventLog;
 import io.capstan.sqlsim.program.IndexBuilds;
+import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ListAppend;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Migrations;
@@ -111,9 +112,12 @@ final class SqlLoad implements ClientLoad {
         if (chosen != SqlPlan.Programs.USUAL) {
             programs.subList(1, programs.size()).clear();
             programs.addAll(
-                    chosen == SqlPlan.Programs.SESSIONS
-                            ? SessionPrograms.all()
-                            : ObjectPrograms.all());
+                    switch (chosen) {
+                        case USUAL -> List.of();
+                        case SESSIONS -> SessionPrograms.all();
+                        case LOCKS -> List.of(new KeptLocks());
+                        case OBJECTS -> ObjectPrograms.all();
+                    });
         }
         tenants.ifPresent(programs::add);
         if (run.stages()) programs.add(new ManyRows());

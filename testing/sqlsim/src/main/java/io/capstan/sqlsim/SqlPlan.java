@@ -20,6 +20,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.Restores;
@@ -49,10 +50,11 @@ public record SqlPlan(
         boolean stages,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms] or the [ObjectPrograms].
+    /// The usual programs, the [SessionPrograms], [KeptLocks] or the [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
+        LOCKS("sql-locks"),
         OBJECTS("sql-objects");
 
         private final String workload;
@@ -134,6 +136,7 @@ public record SqlPlan(
                                 switch (programs) {
                                     case USUAL -> SqlMark.values();
                                     case SESSIONS -> SessionPrograms.Mark.values();
+                                    case LOCKS -> KeptLocks.Mark.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));

@@ -90,6 +90,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
             """;
 
     private final List<String> requests = new ArrayList<>();
+    private int tableLocks;
     private SqlConnection session;
     private SqlConnection other;
 
@@ -103,7 +104,8 @@ class ShortStatementsTest extends SimulatedSqlCases {
     @Override
     void sentBySql(Operation operation) {
         if (operation instanceof CommitRequest) requests.add("commit");
-        if (operation instanceof TransactionQuery.Read read)
+        if (locksTable(operation)) tableLocks++;
+        else if (operation instanceof TransactionQuery.Read read)
             requests.add(read.lock().isPresent() ? "lock" : "read");
     }
 
@@ -129,12 +131,26 @@ class ShortStatementsTest extends SimulatedSqlCases {
         assertThat(requestsOf("select n from t where id = 1")).containsExactly("read");
         assertThat(requestsOf("update t set n = 1 where id = 1")).containsExactly("read", "commit");
         assertThat(requestsOf("insert into log values ('a')")).containsExactly("commit");
+        run(
+                session,
+                "begin",
+                "update t set n = 2 where id = 1",
+                "insert into log values ('a')",
+                "commit");
         assertThat(requestsOf("begin")).isEmpty();
         assertThat(requestsOf("update t set n = 2 where id = 1"))
                 .containsExactlyInAnyOrder("read", "lock");
         assertThat(requestsOf("insert into log values ('b')")).isEmpty();
         assertThat(requestsOf("select n from t where id = 1")).isEmpty();
         assertThat(requestsOf("commit")).containsExactly("commit");
+    }
+
+    @Test
+    void aNodeLocksATableOnceForManyBlocks() {
+        tableLocks = 0;
+        for (int i = 0; i < 100; i++)
+            run(session, "begin", "update t set n = 2 where id = 1", "commit");
+        assertThat(tableLocks).isBetween(1, 5);
     }
 
     @Test

@@ -8,11 +8,14 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;
 import io.capstan.sim.world.WorldObserver;
 import io.capstan.sim.world.WorldOptions;
+import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.storage.log.LogOptions;
@@ -131,5 +134,20 @@ abstract class SimulatedSqlCases {
 
     void pass(int seconds) {
         world.runFor(seconds * SECOND_NANOS);
+    }
+
+    /// Stops the session's process until its leases have run out.
+    void loseLocks(SqlConnection connection) {
+        connection.process().pause(3 * SECOND_NANOS);
+        pass(3);
+    }
+
+    /// Whether it asks for a table lock, as a node does now and then for all its writers.
+    static boolean locksTable(Operation operation) {
+        return operation instanceof TransactionQuery.Read read
+                && read.target() instanceof RowsToRead.Keys(List<Bytes> keys)
+                && keys.stream()
+                        .allMatch(key ->
+                                key.startsWith(StoredCatalog.PREFIX.concat(Bytes.utf8("k"))));
     }
 }

@@ -59,6 +59,7 @@ class SplitDatabaseTest extends SimulatedSqlCases {
 
     @Override
     void sentBySql(Operation operation) {
+        if (locksTable(operation)) return;
         if (operation instanceof TransactionQuery.Read read
                 && read.target() instanceof RowsToRead.Keys(List<Bytes> keys))
             usedKeys.addAll(keys);
@@ -70,7 +71,7 @@ class SplitDatabaseTest extends SimulatedSqlCases {
     }
 
     @Test
-    void aTransactionWithinOneShardUsesNoKeyOfTheFirst() {
+    void aTransactionWithinOneShardUsesNoRowOfTheFirst() {
         usedKeys.clear();
         for (String level : List.of("read committed", "repeatable read", "serializable"))
             run(
@@ -96,10 +97,11 @@ class SplitDatabaseTest extends SimulatedSqlCases {
     }
 
     @Test
-    void aChangeOfItsTableStopsAnOpenWriterAndAnotherChangeDoesNot() {
+    void aChangeOfItsTableStopsAWriterWithoutLocksAndAnotherChangeDoesNot() {
         run(app, "begin", UPDATE);
         run(admin, "create table other (id int)");
         run(app, "commit", "begin", UPDATE);
+        loseLocks(app);
         run(admin, "create index on t (n)");
         assertCommitFails();
         assertThat(run(app, UPDATE, "select id from t where n = 2")).containsExactly(150L);

@@ -94,6 +94,7 @@ final class SimOptions {
                             + " '3pc' and 'sql-3pc' for transactions and SQL with three-phase commits;"
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
+                            + " 'sql-locks' for locks while leaders move;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs; 'dynamodb', 'cql' and 'etcd' for gateways;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"

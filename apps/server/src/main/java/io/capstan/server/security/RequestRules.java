@@ -166,9 +166,9 @@ final class RequestRules {
             }
             // A user who has just lost its grants should still release its locks.
             case TransactionQuery.ReleaseLocks release -> requireOwn(release.attempt());
-case TransactionQuery.UnlockKeys unlock -> requireOwn(unlock.attempt());
-case TransactionQuery.PassQueue pass -> requireOwn(pass.attempt());
-case TransactionQuery.HandOverLocks _ -> require(Grant.EVERYTHING);
+            case TransactionQuery.UnlockKeys unlock -> requireOwn(unlock.attempt());
+            case TransactionQuery.PassQueue pass -> requireOwn(pass.attempt());
+            case TransactionQuery.HandOverLocks _ -> require(Grant.EVERYTHING);
             // A client does not know which shard decided its transaction, and asks all.
             case TransactionQuery.FindOutcome _ -> {}
         }

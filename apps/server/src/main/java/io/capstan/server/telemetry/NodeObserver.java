@@ -130,6 +130,7 @@ final class NodeObserver implements HostObserver {
             case ActorEvent.RowsRepaired mended -> rowsRepaired(actor, mended);
             case ActorEvent.DescriptorInForce _,
                     ActorEvent.RowsCompared _,
+                    ActorEvent.LeadershipOffered _,
                     ActorEvent.EpochProposed _,
                     ActorEvent.TraceRecorded _,
                     ActorEvent.MarkReached _ -> {}

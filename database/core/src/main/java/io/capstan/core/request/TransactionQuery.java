@@ -1,8 +1,8 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
@@ -51,7 +51,9 @@ public sealed interface TransactionQuery extends Query {
 
     /// Releases the locks on these keys, and the attempt's place in a queue.
     record UnlockKeys(Attempt attempt, List<Bytes> keys) implements TransactionQuery {
-        public UnlockKeys { keys = List.copyOf(keys); }
+        public UnlockKeys {
+            keys = List.copyOf(keys);
+        }
     }
 
     /// Grants the lock that the attempt waits for, if only other waiters are in the way. That ends
@@ -59,8 +61,11 @@ public sealed interface TransactionQuery extends Query {
     record PassQueue(Attempt attempt) implements TransactionQuery {}
 
     /// The leader of `term` gives its locks to its successor, in `parts` requests.
-    record HandOverLocks(long term, int part, int parts, List<HeldLocks> locks) implements TransactionQuery {
-        public HandOverLocks { locks = List.copyOf(locks); }
+    record HandOverLocks(long term, int part, int parts, List<HeldLocks> locks)
+            implements TransactionQuery {
+        public HandOverLocks {
+            locks = List.copyOf(locks);
+        }
     }
 
     /// Asks for the outcome that the shard has recorded.

@@ -7,5 +7,7 @@ import java.util.List;
 /// `SHARED` keeps out all writers, `KEY_SHARED` announces a writer of some rows, and `EXCLUSIVE`
 /// does both.
 public record HeldLocks(Attempt attempt, LockMode mode, List<Bytes> keys) {
-    public HeldLocks { keys = List.copyOf(keys); }
+    public HeldLocks {
+        keys = List.copyOf(keys);
+    }
 }

@@ -1,13 +1,13 @@
 package io.capstan.core.wire;
 
-import io.capstan.core.Bytes;
-import io.capstan.core.transaction.HeldLocks;
 import static io.capstan.core.wire.TransactionCodecs.ATTEMPT;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
 import static io.capstan.core.wire.TransactionCodecs.oneOf;
 import static io.capstan.core.wire.TransactionCodecs.optional;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTime;
@@ -26,9 +26,9 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int LIST_ACTIVITY = 5;
     private static final int LIST_ACTIVITY_AND_VOTES = 6;
     private static final int READ_STAGED = 9;
-private static final int UNLOCK_KEYS = 20;
-private static final int PASS_QUEUE = 21;
-private static final int HAND_OVER_LOCKS = 22;
+    private static final int UNLOCK_KEYS = 20;
+    private static final int PASS_QUEUE = 21;
+    private static final int HAND_OVER_LOCKS = 22;
 
     private static final Codec<LockMode> MODE =
             oneOf(
@@ -73,11 +73,17 @@ private static final int HAND_OVER_LOCKS = 22;
 
     private static final Codec<Optional<LockRequest>> OPTIONAL_LOCK = optional(LOCK);
 
-private static final Codec<Bytes> KEY = TransactionCodecs.of((key, out) -> out.bytes(key), WireReader::bytes);
+    private static final Codec<Bytes> KEY =
+            TransactionCodecs.of((key, out) -> out.bytes(key), WireReader::bytes);
 
-private static final Codec<HeldLocks> HELD = TransactionCodecs.of((held, out) -> {
- ATTEMPT.write(held.attempt(), out); MODE.write(held.mode(), out); ListCodec.write(held.keys(), KEY, out); },
- in -> new HeldLocks(ATTEMPT.read(in), MODE.read(in), ListCodec.read(in, KEY)));
+    private static final Codec<HeldLocks> HELD =
+            TransactionCodecs.of(
+                    (held, out) -> {
+                        ATTEMPT.write(held.attempt(), out);
+                        MODE.write(held.mode(), out);
+                        ListCodec.write(held.keys(), KEY, out);
+                    },
+                    in -> new HeldLocks(ATTEMPT.read(in), MODE.read(in), ListCodec.read(in, KEY)));
 
     @Override
     public void write(TransactionQuery value, WireWriter out) {
@@ -99,10 +105,23 @@ private static final Codec<HeldLocks> HELD = TransactionCodecs.of((held, out) ->
                 out.u8(RELEASE_LOCKS);
                 ATTEMPT.write(release.attempt(), out);
             }
-            case TransactionQuery.UnlockKeys unlock -> { out.u8(UNLOCK_KEYS); ATTEMPT.write(unlock.attempt(), out); ListCodec.write(unlock.keys(), KEY, out); }
-case TransactionQuery.PassQueue pass -> { out.u8(PASS_QUEUE); ATTEMPT.write(pass.attempt(), out); }
-case TransactionQuery.HandOverLocks handover -> { out.u8(HAND_OVER_LOCKS); out.i64(handover.term()); out.varint(handover.part()); out.varint(handover.parts()); ListCodec.write(handover.locks(), HELD, out); }
-case TransactionQuery.FindOutcome find -> {
+            case TransactionQuery.UnlockKeys unlock -> {
+                out.u8(UNLOCK_KEYS);
+                ATTEMPT.write(unlock.attempt(), out);
+                ListCodec.write(unlock.keys(), KEY, out);
+            }
+            case TransactionQuery.PassQueue pass -> {
+                out.u8(PASS_QUEUE);
+                ATTEMPT.write(pass.attempt(), out);
+            }
+            case TransactionQuery.HandOverLocks handover -> {
+                out.u8(HAND_OVER_LOCKS);
+                out.i64(handover.term());
+                out.varint(handover.part());
+                out.varint(handover.parts());
+                ListCodec.write(handover.locks(), HELD, out);
+            }
+            case TransactionQuery.FindOutcome find -> {
                 out.u8(FIND_OUTCOME);
                 ATTEMPT.write(find.attempt(), out);
             }
@@ -127,10 +146,13 @@ case TransactionQuery.FindOutcome find -> {
                     new TransactionQuery.RenewLocks(
                             ATTEMPT.read(in), ListCodec.read(in, ATTEMPT), in.bool());
             case RELEASE_LOCKS -> new TransactionQuery.ReleaseLocks(ATTEMPT.read(in));
-            case UNLOCK_KEYS -> new TransactionQuery.UnlockKeys(ATTEMPT.read(in), ListCodec.read(in, KEY));
-case PASS_QUEUE -> new TransactionQuery.PassQueue(ATTEMPT.read(in));
-case HAND_OVER_LOCKS -> new TransactionQuery.HandOverLocks(in.i64(), in.varintAsInt(), in.varintAsInt(), ListCodec.read(in, HELD));
-case FIND_OUTCOME -> new TransactionQuery.FindOutcome(ATTEMPT.read(in));
+            case UNLOCK_KEYS ->
+                    new TransactionQuery.UnlockKeys(ATTEMPT.read(in), ListCodec.read(in, KEY));
+            case PASS_QUEUE -> new TransactionQuery.PassQueue(ATTEMPT.read(in));
+            case HAND_OVER_LOCKS ->
+                    new TransactionQuery.HandOverLocks(
+                            in.i64(), in.varintAsInt(), in.varintAsInt(), ListCodec.read(in, HELD));
+            case FIND_OUTCOME -> new TransactionQuery.FindOutcome(ATTEMPT.read(in));
             case LIST_ACTIVITY, LIST_ACTIVITY_AND_VOTES ->
                     new TransactionQuery.ListActivity(kind == LIST_ACTIVITY_AND_VOTES);
             default ->

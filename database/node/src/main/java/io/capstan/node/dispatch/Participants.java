@@ -1,28 +1,27 @@
 package io.capstan.node.dispatch;
 
-import java.time.Duration;
-import io.capstan.core.format.Feature;
-import io.capstan.core.request.Operation;
-import io.capstan.core.id.ShardId;
-import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.Readers;
 import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -37,6 +36,7 @@ import io.capstan.storage.shard.UnfinishedCommit;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 import io.capstan.transaction.participant.Participant;
 import io.capstan.transaction.participant.ParticipantContext;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -84,11 +84,13 @@ public final class Participants implements HostPart {
     }
 
     void leadershipOffered(ReplicaSlot<?> slot, long term) {
-if (slot.policy().has(Trait.TRANSACTIONS) && !slot.shard().equals(ShardId.SYSTEM)
- && catalog.versionRefusal(Feature.LOCK_HANDOVER, "handing locks over").isEmpty())
- slot.participant().leadershipOffered(term); }
+        if (slot.policy().has(Trait.TRANSACTIONS)
+                && !slot.shard().equals(ShardId.SYSTEM)
+                && catalog.versionRefusal(Feature.LOCK_HANDOVER, "handing locks over").isEmpty())
+            slot.participant().leadershipOffered(term);
+    }
 
-/// The replica has been opened, or has installed a snapshot: finds out which versions it has.
+    /// The replica has been opened, or has installed a snapshot: finds out which versions it has.
     void stateReplaced(ReplicaSlot<?> slot) {
         if (!slot.store.mergesConcurrentWrites())
             slot.versionsKeptSince(
@@ -132,9 +134,14 @@ if (slot.policy().has(Trait.TRANSACTIONS) && !slot.shard().equals(ShardId.SYSTEM
     }
 
     /// Sends a command of the node itself to the slot's shard. Nobody waits for its answer.
-    private void propose(ReplicaSlot<?> slot, Function<RequestTag, Command> command) { send(slot, OWN_COMMAND_TIMEOUT_MILLIS, command); }
+    private void propose(ReplicaSlot<?> slot, Function<RequestTag, Command> command) {
+        send(slot, OWN_COMMAND_TIMEOUT_MILLIS, command);
+    }
 
-private void send(ReplicaSlot<?> slot, long timeoutMillis, Function<RequestTag, ? extends Operation> operation) {
+    private void send(
+            ReplicaSlot<?> slot,
+            long timeoutMillis,
+            Function<RequestTag, ? extends Operation> operation) {
         CurrentTime now = requests.now();
         RequestTag tag =
                 new RequestTag(
@@ -189,11 +196,17 @@ private void send(ReplicaSlot<?> slot, long timeoutMillis, Function<RequestTag, 
             slot.actor.offer(new ActorInput.RequestReceived<>(request));
         }
 
-        @Override public void tellLeader(TransactionQuery message, Duration timeout) { send(slot, timeout.toMillis(), _ -> message); }
+        @Override
+        public void tellLeader(TransactionQuery message, Duration timeout) {
+            send(slot, timeout.toMillis(), _ -> message);
+        }
 
-@Override public void requestAgain(Request request) { slot.requested(request); }
+        @Override
+        public void requestAgain(Request request) {
+            slot.requested(request);
+        }
 
-@Override
+        @Override
         public Outcome read(Query query) {
             return slot.read(query);
         }

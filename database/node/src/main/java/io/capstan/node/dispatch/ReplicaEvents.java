@@ -74,8 +74,9 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
                                 slot.shard(), leadership.node(), leadership.term()));
                 runJobs(actors.jobRunner.leadership(slot.shard(), leadership.node()));
             }
-            case ActorEvent.LeadershipOffered(long term) -> requests.participants().leadershipOffered(slot, term);
-case ActorEvent.DescriptorInForce inForce -> {
+            case ActorEvent.LeadershipOffered(long term) ->
+                    requests.participants().leadershipOffered(slot, term);
+            case ActorEvent.DescriptorInForce inForce -> {
                 slot.activeDescriptor = inForce.descriptor();
                 slot.actor.epoch = Math.max(slot.actor.epoch, inForce.descriptor().epoch());
                 if (inForce.committed())

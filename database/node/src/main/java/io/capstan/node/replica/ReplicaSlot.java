@@ -148,7 +148,7 @@ public final class ReplicaSlot<M extends Message> {
 
     /// A new request waits here.
     public void requested(Request request) {
-if (participant().holdsBack(request)) return;
+        if (participant().holdsBack(request)) return;
         if (!Objects.requireNonNull(gate).takes(request)) participant().requested(request);
     }
 

@@ -24,9 +24,10 @@ public final class TransactionValidator {
                 catalog.versionRefusal(Feature.TRANSACTIONS, "a transaction");
         if (tooEarly.isPresent()) return tooEarly;
         if (changesLocks(request.operation())) {
-tooEarly = catalog.versionRefusal(Feature.LOCK_HANDOVER, "this change of locks");
-if (tooEarly.isPresent()) return tooEarly; }
-if (stages(request.operation())) {
+            tooEarly = catalog.versionRefusal(Feature.LOCK_HANDOVER, "this change of locks");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
+        if (stages(request.operation())) {
             tooEarly = catalog.versionRefusal(Feature.STAGED_WRITES, "a staged transaction");
             if (tooEarly.isPresent()) return tooEarly;
         }
@@ -49,9 +50,12 @@ if (stages(request.operation())) {
     }
 
     private static boolean changesLocks(Operation operation) {
-return operation instanceof TransactionQuery.UnlockKeys || operation instanceof TransactionQuery.PassQueue || operation instanceof TransactionQuery.HandOverLocks; }
+        return operation instanceof TransactionQuery.UnlockKeys
+                || operation instanceof TransactionQuery.PassQueue
+                || operation instanceof TransactionQuery.HandOverLocks;
+    }
 
-private static boolean stages(Operation operation) {
+    private static boolean stages(Operation operation) {
         return (operation instanceof CommitRequest commit && commit.staging().isPresent())
                 || (operation instanceof TransactionQuery.Read read && read.staged().isPresent());
     }

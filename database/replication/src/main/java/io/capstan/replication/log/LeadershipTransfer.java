@@ -118,17 +118,17 @@ public final class LeadershipTransfer {
         }
         if (best == null || !replica.canBeSucceeded(leader)) return false;
         leader.lease.release();
-        if (best.match() >= state.commit)
-            offerTo(best);
+        if (best.match() >= state.commit) offerTo(best);
         replica.leadership.stepDown(why);
         return true;
     }
 
     private void offerTo(Progress successor) {
-state.out.publish(new ActorEvent.LeadershipOffered(state.term()));
-state.out.send(successor.address, state.messages.timeoutNow(state.term())); }
+        state.out.publish(new ActorEvent.LeadershipOffered(state.term()));
+        state.out.send(successor.address, state.messages.timeoutNow(state.term()));
+    }
 
-public void timerFired() {
+    public void timerFired() {
         PendingTransfer ended = pendingTransfer;
         if (ended == null) return;
         pendingTransfer = null;

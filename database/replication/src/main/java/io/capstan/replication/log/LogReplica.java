@@ -1,9 +1,9 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Message;
@@ -222,7 +222,10 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
     /// Handles a shared message of the current term.
     protected void dispatch(ActorAddress from, LogMessage message) {
         switch (message) {
-            case LogMessage.TimeoutNow _ -> { state.out.publish(new ActorEvent.LeadershipOffered(state.term())); takeOver(); }
+            case LogMessage.TimeoutNow _ -> {
+                state.out.publish(new ActorEvent.LeadershipOffered(state.term()));
+                takeOver();
+            }
             case LogMessage.AppendRequest m -> appendHandler.on(from, m);
             case LogMessage.AppendResponse m -> replication.on(from, m);
             case LogMessage.AppendRejected m -> replication.on(from, m);

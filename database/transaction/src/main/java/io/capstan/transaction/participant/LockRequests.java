@@ -1,8 +1,5 @@
 package io.capstan.transaction.participant;
 
-import java.util.ArrayList;
-import io.capstan.core.transaction.HeldLocks;
-import java.util.TreeMap;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
@@ -16,6 +13,7 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.RowsToRead;
@@ -25,6 +23,7 @@ import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.transaction.participant.LockTable.Access;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -195,34 +195,44 @@ final class LockRequests {
     }
 
     void unlock(Attempt attempt, List<Bytes> keys) {
-LockOwner owner = owners.get(attempt.transaction());
-if (owner == null || owner.attempt.number() > attempt.number()) return;
-answerPending(owner);
-table.leaveQueue(owner.id());
-table.release(owner.id(), new LinkedHashSet<>(keys));
-continueGranted(); }
+        LockOwner owner = owners.get(attempt.transaction());
+        if (owner == null || owner.attempt.number() > attempt.number()) return;
+        answerPending(owner);
+        table.leaveQueue(owner.id());
+        table.release(owner.id(), new LinkedHashSet<>(keys));
+        continueGranted();
+    }
 
-void passQueue(Attempt attempt) { table.passQueue(attempt.transaction()); continueGranted(); }
+    void passQueue(Attempt attempt) {
+        table.passQueue(attempt.transaction());
+        continueGranted();
+    }
 
-/// The locks of all transactions, for the next leader.
-List<HeldLocks> held() {
-List<HeldLocks> all = new ArrayList<>();
-for (LockOwner owner : owners.values()) {
-if (owner.open != null && owner.open.isPlainWrite()) continue;
-Map<LockMode, List<Bytes>> keys = new TreeMap<>();
-for (Bytes key : table.keysOf(owner.id())) keys.computeIfAbsent(mode(table.accessOf(owner.id(), key)), _ -> new ArrayList<>()).add(key);
-keys.forEach((mode, its) -> all.add(new HeldLocks(owner.attempt, mode, its)));
-}
-return all; }
+    /// The locks of all transactions, for the next leader.
+    List<HeldLocks> held() {
+        List<HeldLocks> all = new ArrayList<>();
+        for (LockOwner owner : owners.values()) {
+            if (owner.open != null && owner.open.isPlainWrite()) continue;
+            Map<LockMode, List<Bytes>> keys = new TreeMap<>();
+            for (Bytes key : table.keysOf(owner.id()))
+                keys.computeIfAbsent(mode(table.accessOf(owner.id(), key)), _ -> new ArrayList<>())
+                        .add(key);
+            keys.forEach((mode, its) -> all.add(new HeldLocks(owner.attempt, mode, its)));
+        }
+        return all;
+    }
 
-/// Takes over locks of the previous leader, with a new lease.
-void adopt(HeldLocks held) {
-LockOwner owner = renewed(held.attempt());
-for (Bytes key : held.keys()) {
-boolean announcesWriter = key.isEmpty() && held.mode() == LockMode.KEY_SHARED;
-table.tryLock(owner.id(), key, announcesWriter ? Access.WRITE_SOME : access(held.mode())); } }
+    /// Takes over locks of the previous leader, with a new lease.
+    void adopt(HeldLocks held) {
+        LockOwner owner = renewed(held.attempt());
+        for (Bytes key : held.keys()) {
+            boolean announcesWriter = key.isEmpty() && held.mode() == LockMode.KEY_SHARED;
+            table.tryLock(
+                    owner.id(), key, announcesWriter ? Access.WRITE_SOME : access(held.mode()));
+        }
+    }
 
-/// The store reserves the step's rows now, so their locks end. Whoever waits asks again, and
+    /// The store reserves the step's rows now, so their locks end. Whoever waits asks again, and
     /// meets the staged part first. It must not hold such a lock meanwhile: the part's transaction
     /// may want it again.
     void staged(TransactionCommand.Stage step) {
@@ -432,6 +442,12 @@ table.tryLock(owner.id(), key, announcesWriter ? Access.WRITE_SOME : access(held
         };
     }
 
-private static LockMode mode(Access access) { return switch (access) {
-case READ -> LockMode.SHARED; case WRITE -> LockMode.EXCLUSIVE; case KEEP, WRITE_SOME -> LockMode.KEY_SHARED; case REMOVE -> LockMode.KEY_EXCLUSIVE; }; }
+    private static LockMode mode(Access access) {
+        return switch (access) {
+            case READ -> LockMode.SHARED;
+            case WRITE -> LockMode.EXCLUSIVE;
+            case KEEP, WRITE_SOME -> LockMode.KEY_SHARED;
+            case REMOVE -> LockMode.KEY_EXCLUSIVE;
+        };
+    }
 }

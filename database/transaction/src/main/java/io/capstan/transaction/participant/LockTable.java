@@ -110,19 +110,22 @@ final class LockTable {
         return access.and(has) == has;
     }
 
-    Access accessOf(TransactionId holder, Bytes key) { return Objects.requireNonNull(Objects.requireNonNull(locks.get(key)).holders.get(holder)); }
+    Access accessOf(TransactionId holder, Bytes key) {
+        return Objects.requireNonNull(Objects.requireNonNull(locks.get(key)).holders.get(holder));
+    }
 
-/// Grants the lock that the transaction waits for, if its holders allow that.
-void passQueue(TransactionId transaction) {
-Waiter waiter = waiters.get(transaction);
-if (waiter == null) return;
-RowLock lock = Objects.requireNonNull(locks.get(waiter.key()));
-if (!lock.admits(transaction, waiter.access())) return;
-lock.queue.remove(waiter);
-lock.queue.addFirst(waiter);
-advanceQueue(waiter.key(), lock); }
+    /// Grants the lock that the transaction waits for, if its holders allow that.
+    void passQueue(TransactionId transaction) {
+        Waiter waiter = waiters.get(transaction);
+        if (waiter == null) return;
+        RowLock lock = Objects.requireNonNull(locks.get(waiter.key()));
+        if (!lock.admits(transaction, waiter.access())) return;
+        lock.queue.remove(waiter);
+        lock.queue.addFirst(waiter);
+        advanceQueue(waiter.key(), lock);
+    }
 
-boolean tryLock(TransactionId transaction, Bytes key, Access access) {
+    boolean tryLock(TransactionId transaction, Bytes key, Access access) {
         if (!isAvailable(transaction, key, access)) return false;
         grant(transaction, key, access);
         return true;

@@ -47,13 +47,13 @@ public final class Participant {
     private final StagingHeartbeats heartbeats;
     private final StagedLocks stagedLocks;
     private final LockHandover handover;
-private LockRequests locks;
+    private LockRequests locks;
     private boolean isLeader;
 
     public Participant(ParticipantContext context) {
         this.context = context;
         handover = new LockHandover(context);
-heartbeats = new StagingHeartbeats(context);
+        heartbeats = new StagingHeartbeats(context);
         stagedLocks = new StagedLocks(context, heartbeats);
         waiters = new PreparedWaiters(context, heartbeats);
         programQueries = new ProgramQueries(context);
@@ -71,7 +71,7 @@ heartbeats = new StagingHeartbeats(context);
         if (leads == isLeader) return;
         isLeader = leads;
         locks.submitWaiting();
-if (!leads) handover.steppedDown(locks);
+        if (!leads) handover.steppedDown(locks);
         heartbeats.forgetAll();
         if (!leads) programQueries.leaderLost();
         locks = new LockRequests(context);
@@ -79,12 +79,16 @@ if (!leads) handover.steppedDown(locks);
     }
 
     /// This replica has asked another to succeed it as the leader of this term, or was asked.
-public void leadershipOffered(long term) { handover.offered(term, isLeader); }
+    public void leadershipOffered(long term) {
+        handover.offered(term, isLeader);
+    }
 
-/// Whether a new request must wait for the locks of the previous leader. It then comes again.
-public boolean holdsBack(Request request) { return handover.holdsBack(request); }
+    /// Whether a new request must wait for the locks of the previous leader. It then comes again.
+    public boolean holdsBack(Request request) {
+        return handover.holdsBack(request);
+    }
 
-/// The transactions that hold or await a lock on one of these keys, or have locked the whole
+    /// The transactions that hold or await a lock on one of these keys, or have locked the whole
     /// shard against writers.
     public SortedSet<TransactionId> lockOwners(Predicate<Bytes> keys) {
         return locks.ownersOf(keys);
@@ -97,7 +101,7 @@ public boolean holdsBack(Request request) { return handover.holdsBack(request); 
 
     /// A new request has arrived.
     public void requested(Request request) {
-if (holdsBack(request)) return;
+        if (holdsBack(request)) return;
         Operation operation = request.operation();
         if (!isLeader) context.submit(request);
         else if (operation instanceof TransactionQuery query) transactionQuery(request, query);
@@ -122,7 +126,11 @@ if (holdsBack(request)) return;
                 else if (!stagedLocks.takesLock(request, read.target(), read.lock().get()))
                     locks.lock(request, read.target(), read.lock().get());
             }
-            case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _, TransactionQuery.UnlockKeys _, TransactionQuery.PassQueue _, TransactionQuery.HandOverLocks _ ->
+            case TransactionQuery.RenewLocks _,
+                    TransactionQuery.ReleaseLocks _,
+                    TransactionQuery.UnlockKeys _,
+                    TransactionQuery.PassQueue _,
+                    TransactionQuery.HandOverLocks _ ->
                     answer(request, query);
             case TransactionQuery.FindOutcome _, TransactionQuery.ListActivity _ ->
                     context.submit(request);
@@ -205,10 +213,19 @@ if (holdsBack(request)) return;
                 heartbeats.ended(release.attempt());
                 reply(request, Result.WRITTEN);
             }
-            case TransactionQuery.UnlockKeys unlock -> { locks.unlock(unlock.attempt(), unlock.keys()); reply(request, Result.WRITTEN); }
-case TransactionQuery.PassQueue(Attempt attempt) -> { locks.passQueue(attempt); reply(request, Result.WRITTEN); }
-case TransactionQuery.HandOverLocks part -> { handover.received(part, locks); reply(request, Result.WRITTEN); }
-case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
+            case TransactionQuery.UnlockKeys unlock -> {
+                locks.unlock(unlock.attempt(), unlock.keys());
+                reply(request, Result.WRITTEN);
+            }
+            case TransactionQuery.PassQueue(Attempt attempt) -> {
+                locks.passQueue(attempt);
+                reply(request, Result.WRITTEN);
+            }
+            case TransactionQuery.HandOverLocks part -> {
+                handover.received(part, locks);
+                reply(request, Result.WRITTEN);
+            }
+            case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
             case TransactionQuery.ListActivity(boolean showsVotes) ->
                     reply(request, new TransactionResult.Activities(activities(showsVotes)));
         }
@@ -292,8 +309,8 @@ case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attem
 
     /// An aborted attempt keeps its locks for the next one.
     private void applied(TransactionCommand step, Result result) {
-if (handover.isReceiving()) handover.postpone(() -> applied(step, result));
-else if (step instanceof TransactionCommand.Commit commit
+        if (handover.isReceiving()) handover.postpone(() -> applied(step, result));
+        else if (step instanceof TransactionCommand.Commit commit
                 && result instanceof TransactionResult.Committed) locks.release(commit.attempt());
         else if (step instanceof TransactionCommand.Finish finish
                 && finish.commitTime().isPresent()) locks.release(finish.attempt());
@@ -313,8 +330,8 @@ else if (step instanceof TransactionCommand.Commit commit
     /// Time has passed. Returns whether further ticks are needed.
     public boolean tick() {
         handover.tick();
-// Renewals are held back too, so no lease may end.
-if (!handover.isReceiving()) locks.tick();
+        // Renewals are held back too, so no lease may end.
+        if (!handover.isReceiving()) locks.tick();
         heartbeats.tick();
         stagedLocks.tick();
         waiters.tick(isLeader);
@@ -323,7 +340,8 @@ if (!handover.isReceiving()) locks.tick();
     }
 
     private boolean needsTicks() {
-        return !locks.isEmpty() || handover.isReceiving()
+        return !locks.isEmpty()
+                || handover.isReceiving()
                 || !waiters.isEmpty()
                 || !stagedLocks.isEmpty()
                 || !programQueries.isEmpty()

@@ -1,7 +1,5 @@
 package io.capstan.transaction.participant;
 
-import java.time.Duration;
-import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
@@ -11,11 +9,13 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.UnfinishedCommit;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /// What a [Participant] needs from its replica and its node.
@@ -34,11 +34,11 @@ public interface ParticipantContext {
     /// Passes the request to the replication protocol.
     void submit(Request request);
 
-/// Treats a request that was held back as if it arrived now.
-void requestAgain(Request request);
+    /// Treats a request that was held back as if it arrived now.
+    void requestAgain(Request request);
 
-/// Sends a message to the shard's leader, once there is one. Nobody waits for the answer.
-void tellLeader(TransactionQuery message, Duration timeout);
+    /// Sends a message to the shard's leader, once there is one. Nobody waits for the answer.
+    void tellLeader(TransactionQuery message, Duration timeout);
 
     /// Answers a plain query from the current state.
     Outcome read(Query query);

@@ -8,6 +8,7 @@ import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
 import io.capstan.client.transaction.SnapshotInUse;
 import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.WaitGroup;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.request.Mutation;
@@ -96,6 +97,48 @@ public final class Transaction implements AutoCloseable {
     @Internal
     public CompletionStage<?> unlockAsync() {
         return port.start(core::unlock);
+    }
+
+    /// See [TransactionCore#lockAhead].
+    @Internal
+    public CompletionStage<Boolean> lockAheadAsync(Table table, Bytes key, LockMode mode) {
+        return port.start(() -> core.lockAhead(table.entry(), key, mode));
+    }
+
+    /// See [TransactionCore#undoLock].
+    @Internal
+    public CompletionStage<?> undoLockAsync(Table table, List<Bytes> keys) {
+        return port.start(() -> core.undoLock(table.entry(), keys));
+    }
+
+    /// See [TransactionCore#undoLocksSince].
+    @Internal
+    public CompletionStage<?> undoLocksSinceAsync(long mark) {
+        return port.start(() -> core.undoLocksSince(mark));
+    }
+
+    /// See [TransactionCore#lockMark].
+    @Internal
+    public long lockMark() {
+        return port.call(core::lockMark);
+    }
+
+    /// See [TransactionCore#waitWith].
+    @Internal
+    public void waitWith(WaitGroup group) {
+        port.run(() -> core.waitWith(group));
+    }
+
+    /// See [TransactionCore#holdFor].
+    @Internal
+    public void holdFor(WaitGroup group, boolean holds) {
+        core.holdFor(group, holds);
+    }
+
+    /// See [TransactionCore#onlyHoldLocks].
+    @Internal
+    public void onlyHoldLocks() {
+        port.run(core::onlyHoldLocks);
     }
 
     /// See [TransactionCore#confirmLock].

@@ -24,6 +24,11 @@ final class KeptRows {
         return count == 0;
     }
 
+    boolean contains(TableBuffer table, Bytes key) {
+        SortedSet<Bytes> kept = keysByTable.get(table);
+        return kept != null && kept.contains(key);
+    }
+
     void add(TableBuffer table, Collection<Bytes> keys) {
         SortedSet<Bytes> kept = keysByTable.computeIfAbsent(table, unused -> new TreeSet<>());
         for (Bytes key : keys) if (kept.add(key)) count++;

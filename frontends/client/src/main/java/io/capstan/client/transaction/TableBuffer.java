@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +27,29 @@ import org.jspecify.annotations.Nullable;
 /// What a transaction has read, locked and written in one table.
 final class TableBuffer {
     /// A row as it was when it was locked.
-    record LockedRow(LockMode mode, Optional<Row> row) {}
+    static final class LockedRow {
+        private final LockMode mode;
+        private final Optional<Row> row;
+
+        /// Its place among all locks of the transaction.
+        long number;
+
+        /// How often the program has asked for it.
+        int requests;
+
+        LockedRow(LockMode mode, Optional<Row> row) {
+            this.mode = mode;
+            this.row = row;
+        }
+
+        LockMode mode() {
+            return mode;
+        }
+
+        Optional<Row> row() {
+            return row;
+        }
+    }
 
     final TableEntry table;
 
@@ -35,7 +58,7 @@ final class TableBuffer {
 
     final Map<Bytes, HybridTime> versions = new LinkedHashMap<>();
     final Set<PageRead> pages = new LinkedHashSet<>();
-    final Map<Bytes, LockedRow> locked = new LinkedHashMap<>();
+    final SequencedMap<Bytes, LockedRow> locked = new LinkedHashMap<>();
 
     /// What the commit checks at every isolation level, because the program asked for it.
     final Set<KeyRead> requiredKeys = new LinkedHashSet<>();
@@ -87,6 +110,11 @@ final class TableBuffer {
     boolean isLocked(Bytes key, LockMode mode) {
         LockedRow held = locked.get(key);
         return held != null && held.mode().includes(mode);
+    }
+
+    void countLockRequest(Bytes key) {
+        LockedRow held = locked.get(key);
+        if (held != null) held.requests++;
     }
 
     List<Bytes> writtenKeys() {

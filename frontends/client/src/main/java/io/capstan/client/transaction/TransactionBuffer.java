@@ -37,6 +37,7 @@ final class TransactionBuffer {
     private boolean hasSavepoint;
     private int writtenRows;
     private int lockedRows;
+    private long lastLockNumber;
     private long writtenBytes;
     private long lockedBytes;
     private int reads;
@@ -151,9 +152,31 @@ final class TransactionBuffer {
     }
 
     void lock(TableBuffer table, Bytes key, TableBuffer.LockedRow row) {
-        if (table.locked.put(key, row) != null) return;
-        lockedBytes += key.length() + row.row().map(found -> found.value().length()).orElse(0);
+        TableBuffer.LockedRow weaker = table.locked.put(key, row);
+        if (weaker != null) {
+            row.number = weaker.number;
+            row.requests = weaker.requests;
+            return;
+        }
+        row.number = ++lastLockNumber;
+        lockedBytes += bytes(key, row);
         requireWithinLimits("locks", ++lockedRows, lockedBytes);
+    }
+
+    /// Separates the locks so far from later ones.
+    long lockMark() {
+        return lastLockNumber;
+    }
+
+    void unlock(TableBuffer table, Bytes key) {
+        TableBuffer.LockedRow row = table.locked.remove(key);
+        if (row == null) return;
+        lockedRows--;
+        lockedBytes -= bytes(key, row);
+    }
+
+    private static int bytes(Bytes key, TableBuffer.LockedRow row) {
+        return key.length() + row.row().map(found -> found.value().length()).orElse(0);
     }
 
     void forgetLocks() {

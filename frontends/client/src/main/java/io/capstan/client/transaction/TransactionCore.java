@@ -131,6 +131,23 @@ public final class TransactionCore {
         locks.stopWaitingIf(condition);
     }
 
+    /// Makes it a member of the group. Only for a client whose node has the same program.
+    public void waitWith(WaitGroup group) {
+        locks.waitWith(group);
+    }
+
+    /// Whether this transaction, which never waits itself, also holds its locks for that group. For
+    /// any thread.
+    public void holdFor(WaitGroup group, boolean holds) {
+        if (holds) group.add(locks);
+        else group.remove(locks);
+    }
+
+    /// For a transaction that will not commit: its locks outlast its deadline and its deadlocks.
+    public void onlyHoldLocks() {
+        requests.onlyHoldsLocks = true;
+    }
+
     /// The rows of those keys that have one.
     public AsyncResult<Map<Bytes, Row>> get(TableEntry entry, Collection<Bytes> keys) {
         return readStep(
@@ -171,6 +188,7 @@ public final class TransactionCore {
                                                             mode,
                                                             Optional.ofNullable(
                                                                     found.rows().get(key))));
+                                wanted.forEach(table::countLockRequest);
                                 return staged.over(
                                                 table, wanted, rowsOf(table, wanted, found.rows()))
                                         .map(rows -> new LockedRows(rows, found.skipped()));
@@ -199,6 +217,35 @@ public final class TransactionCore {
             buffer.forgetLocks();
             return locks.releaseAndGoOn();
         });
+    }
+
+    /// Under READ COMMITTED: locks the key if it is free, so that a later [#lock] needs no request.
+    /// Gives whether it has the lock. Not for [LockMode#KEY_SHARED].
+    public AsyncResult<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode) {
+        return readStep(
+                true,
+                () -> {
+                    requireWritable();
+                    TableBuffer table = buffer.of(entry);
+                    return table.isLocked(key, mode)
+                            ? AsyncResult.of(true)
+                            : reads.tryLock(table, key, mode)
+                                    .map(unused -> table.isLocked(key, mode));
+                });
+    }
+
+    /// Takes back one call of [#lock] for each key; see [EarlyUnlocks].
+    public AsyncResult<Nothing> undoLock(TableEntry entry, Collection<Bytes> keys) {
+        return step(() -> new EarlyUnlocks(buffer, locks, kept).undo(buffer.of(entry), keys));
+    }
+
+    public long lockMark() {
+        return buffer.lockMark();
+    }
+
+    /// Takes back the locks since this result of [#lockMark].
+    public AsyncResult<Nothing> undoLocksSince(long mark) {
+        return step(() -> new EarlyUnlocks(buffer, locks, kept).undoSince(mark));
     }
 
     /// Locks a key again, in case its lock has ended with its leader. A conflict if the row has
@@ -454,7 +501,10 @@ public final class TransactionCore {
         boolean isTooLarge =
                 failure.outcome() instanceof Outcome.Refused refused
                         && refused.code() == ErrorCode.TRANSACTION_TOO_LARGE;
-        if (committing || isTooLarge || failure.isRetryable() || requests.isExpired()) end(failure);
+        if (committing
+                || isTooLarge
+                || (failure.isRetryable() && !requests.onlyHoldsLocks)
+                || requests.isExpired()) end(failure);
         return failure;
     }
 

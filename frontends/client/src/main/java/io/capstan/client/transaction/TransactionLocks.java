@@ -1,5 +1,6 @@
 package io.capstan.client.transaction;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
@@ -13,21 +14,29 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.transaction.WaitPolicy;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Requests the locks of one run of a transaction, renews their leases, and detects deadlocks.
 ///
 /// A waiting transaction learns from the leader whom it waits for, directly or not. It reports the
 /// younger ones among them to the leaders of its own locks, where its waiters learn them. So an id
 /// travels around a cycle only if it is the youngest there, and that transaction gives up. (Edge
-/// chasing with priorities: Sinha and Natarajan, 1985.)
+/// chasing with priorities: Sinha and Natarajan, 1985.) Each member of a [WaitGroup] reports the
+/// waits of all, and the one that waits gives up when the id of any comes back.
 final class TransactionLocks {
     private static final Duration RENEW_EVERY = TransactionLimits.LOCK_LEASE.dividedBy(4);
 
@@ -36,7 +45,19 @@ final class TransactionLocks {
 
     private static final int MAX_POLL_MILLIS = 200;
 
+    /// Most waits end before they poll this slowly, and so cost their group no messages.
+    private static final int GROUP_POLL_MILLIS = 100;
+
+    final TransactionId id;
     private final TransactionRequests requests;
+    private final Map<ShardId, TableId> tables = new TreeMap<>();
+    private final Map<WaitGroup, List<Attempt>> groupBlockers = new LinkedHashMap<>();
+    private List<Attempt> ownBlockers = List.of();
+    private @Nullable WaitGroup group;
+
+    /// The key at which the last poll has found a deadlock.
+    private @Nullable Bytes deadlockedAt;
+
     private final TreeSet<ShardId> shards = new TreeSet<>();
     private List<Attempt> waitsFor = List.of();
     private BooleanSupplier stopsWaiting = () -> false;
@@ -47,6 +68,23 @@ final class TransactionLocks {
 
     TransactionLocks(TransactionRequests requests) {
         this.requests = requests;
+        id = requests.attempt().transaction();
+    }
+
+    void waitWith(WaitGroup others) {
+        group = others;
+    }
+
+    /// For any thread.
+    void groupChanged(WaitGroup changed) {
+        requests.port.schedule(
+                Duration.ZERO,
+                () -> {
+                    List<Attempt> blockers = changed.blockersOf(this);
+                    if (blockers.isEmpty()) groupBlockers.remove(changed);
+                    else groupBlockers.put(changed, blockers);
+                    report();
+                });
     }
 
     void stopWaitingIf(BooleanSupplier condition) {
@@ -75,45 +113,81 @@ final class TransactionLocks {
                                                         policy,
                                                         pollMillis,
                                                         snapshot))))
-                        .map(this::answered));
+                        .then(outcome -> answered(table, outcome)));
     }
 
-    private Optional<Outcome> answered(Outcome outcome) {
+    private AsyncResult<Optional<Outcome>> answered(TableId table, Outcome outcome) {
         Result result = outcome instanceof Outcome.Done done ? done.result() : null;
         if (result instanceof TransactionResult.LockPending pending) {
-            keepWaiting(pending);
-            return Optional.empty();
+            pending.shards().forEach(shard -> lockedIn(table, shard));
+            return keepWaiting(pending).map(unused -> Optional.empty());
         }
         if (result instanceof TransactionResult.RowsRead read)
-            read.positions().forEach(each -> renewIn(each.shard()));
-        report(List.of());
-        return Optional.of(outcome);
+            read.positions().forEach(each -> lockedIn(table, each.shard()));
+        endWait();
+        return AsyncResult.of(Optional.of(outcome));
     }
 
-    private void keepWaiting(TransactionResult.LockPending pending) {
-        pending.shards().forEach(this::renewIn);
+    private void lockedIn(TableId table, ShardId shard) {
+        tables.put(shard, table);
+        renewIn(shard);
+    }
+
+    private AsyncResult<AsyncResult.Nothing> keepWaiting(TransactionResult.LockPending pending) {
         Attempt self = requests.attempt();
-        if (pending.blockers().contains(self))
-            throw new TransactionFailure(
-                    ErrorCode.DEADLOCK,
-                    "deadlock: transaction "
-                            + self.transaction()
-                            + " waited for "
-                            + describe(pending)
-                            + ", which waited for it in turn; run the transaction again");
-        if (released || stopsWaiting.getAsBoolean() || requests.isExpired()) {
-            report(List.of());
-            throw new TransactionFailure(
+        if (pending.blockers().contains(self)
+                || (group != null && group.hasOtherAmong(pending.blockers(), this)))
+            return deadlocked(pending);
+        deadlockedAt = null;
+        if (released || stopsWaiting.getAsBoolean() || requests.isExpired())
+            throw giveUp(
+                    pending,
                     ErrorCode.ROW_LOCKED,
                     "stopped waiting for "
                             + describe(pending)
                             + "; retry later, or see `capstan txn list`");
-        }
+        if (group != null && pollMillis >= GROUP_POLL_MILLIS) group.waitsFor(pending.blockers());
         pollMillis = Math.min(MAX_POLL_MILLIS, pollMillis * 3 / 2);
-        report(
-                pending.blockers().stream()
-                        .filter(other -> self.transaction().isOlderThan(other.transaction()))
-                        .toList());
+        ownBlockers = pending.blockers();
+        report();
+        return AsyncResult.done();
+    }
+
+    /// A member of a group asks once more: only a queue may be in its way, or the cycle may run
+    /// through a lock that was just released.
+    private AsyncResult<AsyncResult.Nothing> deadlocked(TransactionResult.LockPending pending) {
+        if (group == null || (deadlockedAt != null && deadlockedAt.equals(pending.key())))
+            throw giveUp(
+                    pending,
+                    ErrorCode.DEADLOCK,
+                    "deadlock: transaction "
+                            + id
+                            + " waited for "
+                            + describe(pending)
+                            + ", which waited for it in turn; run the transaction again");
+        deadlockedAt = pending.key();
+        return tellAll(pending.shards(), new TransactionQuery.PassQueue(requests.attempt()));
+    }
+
+    private TransactionFailure giveUp(
+            TransactionResult.LockPending pending, ErrorCode code, String message) {
+        endWait();
+        if (group != null)
+            tellAll(
+                    pending.shards(),
+                    new TransactionQuery.UnlockKeys(requests.attempt(), List.of()));
+        return new TransactionFailure(code, message);
+    }
+
+    private void endWait() {
+        deadlockedAt = null;
+        if (ownBlockers.isEmpty() && pollMillis < GROUP_POLL_MILLIS) return;
+        ownBlockers = List.of();
+        if (group != null) {
+            group.waitsFor(List.of());
+            groupBlockers.remove(group);
+        }
+        if (!waitsFor.isEmpty()) report();
     }
 
     private static String describe(TransactionResult.LockPending pending) {
@@ -123,7 +197,15 @@ final class TransactionLocks {
                 : what + ", locked by transaction " + pending.blockers().getFirst().transaction();
     }
 
-    private void report(List<Attempt> younger) {
+    private void report() {
+        List<Attempt> younger =
+                Stream.concat(
+                                ownBlockers.stream(),
+                                groupBlockers.values().stream().flatMap(List::stream))
+                        .filter(other -> id.isOlderThan(other.transaction()))
+                        .distinct()
+                        .limit(TransactionLimits.MAX_BLOCKERS)
+                        .toList();
         if (younger.equals(waitsFor)) return;
         waitsFor = younger;
         renew();
@@ -146,6 +228,7 @@ final class TransactionLocks {
         if (released) release(List.of());
         else if (!renewing) {
             renewing = true;
+            if (group != null) group.add(this);
             requests.port.schedule(RENEW_EVERY, this::renewalDue);
         }
     }
@@ -171,6 +254,7 @@ final class TransactionLocks {
     /// Releases all locks, except in shards where a commit has done so.
     AsyncResult<AsyncResult.Nothing> release(List<ShardId> committedShards) {
         released = true;
+        if (renewing && group != null) group.remove(this);
         committedShards.forEach(shards::remove);
         return releaseShards();
     }
@@ -182,20 +266,41 @@ final class TransactionLocks {
         return result;
     }
 
+    /// A leader that does not hear of it keeps these locks until the transaction ends.
+    AsyncResult<AsyncResult.Nothing> unlock(TableId table, Collection<Bytes> keys) {
+        List<ShardId> its =
+                shards.stream().filter(shard -> table.equals(tables.get(shard))).toList();
+        TreeSet<Bytes> rest = new TreeSet<>(keys);
+        return AsyncResult.repeat(() ->
+                rest.isEmpty()
+                        ? AsyncResult.of(Optional.of(AsyncResult.Nothing.NOTHING))
+                        : tellAll(
+                                        its,
+                                        new TransactionQuery.UnlockKeys(
+                                                requests.attempt(),
+                                                TransactionReads.takeBatch(rest)))
+                                .map(unused -> Optional.empty()));
+    }
+
     private AsyncResult<AsyncResult.Nothing> releaseShards() {
         if (shards.isEmpty()) return AsyncResult.done();
+        List<ShardId> all = List.copyOf(shards);
+        shards.clear();
+        return tellAll(all, new TransactionQuery.ReleaseLocks(requests.attempt()));
+    }
+
+    private AsyncResult<AsyncResult.Nothing> tellAll(List<ShardId> some, TransactionQuery message) {
+        if (some.isEmpty()) return AsyncResult.done();
         AsyncResult<AsyncResult.Nothing> result = new AsyncResult<>();
-        Set<ShardId> unanswered = new TreeSet<>(shards);
-        for (ShardId shard = shards.pollFirst(); shard != null; shard = shards.pollFirst()) {
-            ShardId asked = shard;
+        Set<ShardId> unanswered = new TreeSet<>(some);
+        for (ShardId shard : some)
             requests.tellLeader(
-                    asked,
-                    new TransactionQuery.ReleaseLocks(requests.attempt()),
+                    shard,
+                    message,
                     () -> {
-                        if (unanswered.remove(asked) && unanswered.isEmpty())
+                        if (unanswered.remove(shard) && unanswered.isEmpty())
                             result.complete(AsyncResult.Nothing.NOTHING);
                     });
-        }
         return result;
     }
 }

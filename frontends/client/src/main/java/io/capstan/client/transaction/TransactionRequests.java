@@ -32,6 +32,10 @@ final class TransactionRequests {
 
     final int partRows;
     private final long deadlineNanos;
+
+    /// It never commits, so it has no deadline, and a deadlock does not end it.
+    boolean onlyHoldsLocks;
+
     private final Randomness random;
     private Attempt attempt;
 
@@ -60,6 +64,7 @@ final class TransactionRequests {
     }
 
     private Duration remaining() {
+        if (onlyHoldsLocks) return options.deadline();
         return Duration.ofNanos(deadlineNanos - port.monotonicNanos());
     }
 

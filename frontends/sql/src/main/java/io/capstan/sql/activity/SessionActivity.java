@@ -202,7 +202,8 @@ public final class SessionActivity {
                     new Call(now.state() == State.ACTIVE ? Wait.NOTHING : Wait.CLIENT, List::of, 0);
         List<LockGroup> locks = new ArrayList<>();
         if (withLocks) {
-            for (TrackedTransaction transaction : transactions) locks.addAll(transaction.locks());
+            for (TrackedTransaction transaction : transactions)
+                locks.addAll(transaction.lockGroups());
             locks.addAll(running.awaited().get());
         }
         return new SessionReport(

@@ -6,6 +6,7 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.activity.LockGroup.Status;
 import io.capstan.sql.activity.SessionReport.Wait;
+import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
@@ -32,7 +33,7 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     /// For any thread.
-    List<LockGroup> locks() {
+    List<LockGroup> lockGroups() {
         List<LockGroup> locks = new ArrayList<>(held.groups(Status.HELD));
         locks.addAll(written.groups(Status.WRITTEN));
         return locks;
@@ -81,6 +82,11 @@ final class TrackedTransaction implements KvTransaction {
     private void granted(String keyspace, Bytes key, LockMode mode) {
         held.add(keyspace, key, mode.isExclusive());
         list();
+    }
+
+    @Override
+    public KvLocks locks() {
+        return store.locks();
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// The columns `tableoid` and `ctid` of a stored table, which `*` leaves out.
@@ -24,17 +26,28 @@ final class SystemColumns {
         if (table.hasDescendants())
             return List.of(
                     named(Column.TABLEOID, key.getFirst(), table),
-                    named(Column.CTID, key.getLast(), table));
+                    ctid(table, key.getLast(), values));
         return List.of(
                 named(
                         Column.TABLEOID,
                         new SystemColumn(
                                 Column.TABLEOID.name(), SqlType.OID, key, _ -> (long) table.oid()),
                         table),
-                named(
-                        Column.CTID,
-                        new SystemColumn(Column.CTID.name(), SqlType.TID, key, table::tidOf),
-                        table));
+                ctid(table, key.getFirst(), values));
+    }
+
+    private static NamedValue ctid(
+            BaseTable table, Expression neverNull, List<? extends Expression> values) {
+        List<Expression> operands = new ArrayList<>(values);
+        operands.addFirst(neverNull);
+        return named(
+                Column.CTID,
+                new SystemColumn(
+                        Column.CTID.name(),
+                        SqlType.TID,
+                        operands,
+                        row -> table.tidOf(Arrays.copyOfRange(row, 1, row.length))),
+                table);
     }
 
     private static NamedValue named(Column column, Expression value, BaseTable table) {

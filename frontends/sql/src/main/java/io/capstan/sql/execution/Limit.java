@@ -44,7 +44,8 @@ public record Limit(Operator input, Bounds bounds) implements Operator {
                 input.open(
                         execution,
                         Math.clamp(
-                                Math.min(offset, ALL_ROWS) + Math.min(count, ALL_ROWS),
+                                Math.min(offset, ALL_ROWS)
+                                        + Math.min(count, locks(input) ? demand : ALL_ROWS),
                                 1,
                                 ALL_ROWS));
         for (long skipped = 0; skipped < offset; skipped++) {
@@ -53,6 +54,12 @@ public record Limit(Operator input, Bounds bounds) implements Operator {
             }
         }
         return first(count, rows, execution);
+    }
+
+    /// Such an input must not work ahead of a caller who wants fewer rows than the limit.
+    private static boolean locks(Operator rows) {
+        return rows instanceof LockRows
+                || (rows instanceof Compute compute && locks(compute.input()));
     }
 
     private Cursor first(long count, Cursor rows, Execution execution) {

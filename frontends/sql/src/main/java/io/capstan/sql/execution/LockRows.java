@@ -113,8 +113,7 @@ public record LockRows(
         };
     }
 
-    private static boolean differs(
-            TableColumns table, @Nullable Object[] values, Execution execution) {
+    static boolean differs(TableColumns table, @Nullable Object[] values, Execution execution) {
         return table.used().stream()
                 .anyMatch(column ->
                         !Objects.equals(values[column], execution.get(table.slots().get(column))));

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// `ctid` or `tableoid`, computed from the primary key of a row. It is NULL where an outer join has
-/// found no row.
+/// `ctid` or `tableoid`, computed from the values of a row. The first operand is a part of its
+/// primary key, and so is NULL only where an outer join has found no row.
 public record SystemColumn(
         String sql,
         SqlType type,

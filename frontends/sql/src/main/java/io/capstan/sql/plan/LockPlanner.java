@@ -4,6 +4,7 @@ import io.capstan.sql.execution.Filter;
 import io.capstan.sql.execution.JoinType;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.KeyValues;
+import io.capstan.sql.execution.LockIfMatching;
 import io.capstan.sql.execution.LockRows;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
@@ -16,8 +17,7 @@ import java.util.List;
 /// reading first and saves a round trip.
 record LockPlanner(
         Planner planner, Source from, List<Conjunct> where, List<LogicalQuery.TableLock> locks) {
-    /// For UPDATE and DELETE. A row that is named by its key is locked even if it then fails
-    /// another condition.
+    /// For UPDATE and DELETE.
     CandidatePlan forWrite(CandidatePlan rows) {
         return locked(rows, forWrite(rows.operator()));
     }
@@ -42,7 +42,7 @@ record LockPlanner(
         if (rows instanceof Filter(KeyLookup lookup, List<Expression> conditions)
                 && isByPrimaryKey(lookup)
                 && lookup.hasOneKey()) {
-            return new Filter(lookup.locking(locks.getFirst().lock()), conditions);
+            return new LockIfMatching(lookup.locking(locks.getFirst().lock()), conditions);
         }
         return lockEach(rows, planner.slots().usedAmong(from.slots()));
     }

@@ -45,7 +45,7 @@ public non-sealed interface BaseTable extends Relation {
     }
 
     /// The `ctid` of the row with this primary key.
-    default Bytes tidOf(@Nullable Object[] primaryKey) {
+    default Bytes tidOf(@Nullable Object[] row) {
         throw SqlException.unsupported("ctid of \"" + name() + "\"");
     }
 

@@ -57,4 +57,12 @@ public interface TableReader {
     /// Locks rows by primary key. Returns, for each key, all columns of the newest version of its
     /// row, or null if there is no such row or it was skipped.
     List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock);
+
+    /// Takes back the lock on a row that was found, but fails a condition.
+    default void undoLock(Object[] primaryKey, RowLock lock) {}
+
+    /// False if locking the row may wait while other locks are held. Otherwise [#lock] must follow.
+    default boolean locksWithoutRisk(Object[] primaryKey, RowLock lock) {
+        return true;
+    }
 }

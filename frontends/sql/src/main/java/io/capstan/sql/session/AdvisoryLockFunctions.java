@@ -46,8 +46,7 @@ final class AdvisoryLockFunctions {
     private static boolean lock(Arguments call, LockMode mode, Scope scope, boolean waits) {
         SessionContext context = SessionFunctions.context(call);
         AdvisoryLocks locks = context.state().advisoryLocks();
-        if (!locks.discoverLoss(name(call)))
-            return locks.lock(name(call), mode, scope, waits, context.transaction());
+        if (!locks.discoverLoss(name(call))) return locks.lock(name(call), mode, scope, waits);
         context.forbidRepetition(); // or it would take the lock anew without telling
         if (waits) throw AdvisoryLocks.loss();
         return warnOfLoss(call);

@@ -65,7 +65,7 @@ final class DeclareCommand implements Plan {
     void open(@Nullable Object[] parameters) {
         Cursors cursors = context.state().cursors();
         cursors.requireRoomFor(declare.name());
-        StatementResult rows = plan.run(parameters);
+        StatementResult rows = plan.runAsCursor(parameters);
         if (declare.options().held()) cursors.hold(rows, context.memoryLimitBytes());
         context.forbidRepetition();
         cursors.declare(

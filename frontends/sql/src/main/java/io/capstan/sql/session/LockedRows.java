@@ -4,25 +4,31 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.Cursor;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.LockAsFetched;
 import io.capstan.sql.execution.LockRows;
 import io.capstan.sql.execution.OneTimeFilter;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The table rows behind the unread rows of a query with FOR UPDATE or FOR SHARE.
@@ -31,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// row, but its own can, between two fetches. The result then leaves the row out, as in PostgreSQL:
 ///
 /// ```sql
-/// DECLARE c CURSOR FOR SELECT id FROM jobs FOR UPDATE;  -- locks 1, 2 and 3
+/// DECLARE c CURSOR FOR SELECT id FROM jobs FOR UPDATE;  -- finds 1, 2 and 3
 /// DELETE FROM jobs WHERE id = 2;
 /// FETCH ALL c;                                          -- 1 and 3
 /// ```
@@ -79,6 +85,70 @@ final class LockedRows {
         };
     }
 
+    /// A result that locks each row when it is read; empty if the plan does not allow that.
+    Optional<StatementResult> lockAsFetched(
+            QueryPlan plan, Execution execution, SqlTransaction transaction) {
+        if (tables.isEmpty()) return Optional.empty();
+        var candidates = new Candidates(execution, transaction);
+        return LockAsFetched.in(plan.subplan(), candidates)
+                .map(lazy -> {
+                    Cursor rows = lazy.root().open(execution, 1);
+                    return StatementResult.lockingAsFetched(
+                            () ->
+                                    rows.next()
+                                            ? Expressions.evaluate(lazy.outputs(), execution)
+                                            : null,
+                            this,
+                            candidates.bytes);
+                });
+    }
+
+    private final class Candidates implements LockAsFetched.Candidates {
+        private final Execution execution;
+        private final SqlTransaction transaction;
+        private final List<Predicate<Bytes>> moves = new ArrayList<>();
+        private long bytes;
+
+        Candidates(Execution execution, SqlTransaction transaction) {
+            this.execution = execution;
+            this.transaction = transaction;
+        }
+
+        @Override
+        public void found() {
+            for (TableColumns table : tables)
+                changedAfter.put(currentRow(table, execution), UNCHANGED);
+        }
+
+        @Override
+        public void allFound(long rowBytes) {
+            bytes = rowBytes;
+            for (TableColumns use : tables)
+                moves.add(
+                        transaction.watchMoves(
+                                ((StoredTable) use.table()).definition(),
+                                changedAfter.keySet().stream()
+                                        .filter(id -> id.tableOid() == use.table().oid())
+                                        .map(RowId::key)
+                                        .toList()));
+        }
+
+        @Override
+        public boolean isChangedByOwnTransaction() {
+            return tables.stream()
+                    .anyMatch(table ->
+                            changedAfter.getOrDefault(currentRow(table, execution), UNCHANGED)
+                                    != UNCHANGED);
+        }
+
+        @Override
+        public void requireNotMoved() {
+            for (int i = 0; i < tables.size(); i++)
+                if (moves.get(i).test(currentRow(tables.get(i), execution).key()))
+                    throw StatementRestart.refusal();
+        }
+    }
+
     /// The same rows. It notes where each of them comes from.
     RowCursor track(RowCursor rows, Execution execution) {
         if (tables.isEmpty()) return rows;
@@ -94,7 +164,7 @@ final class LockedRows {
     }
 
     void rowChanged(StoredTable table, @Nullable Object[] row, long savepoint) {
-        if (unread.isEmpty()) return;
+        if (changedAfter.isEmpty()) return;
         changedAfter.computeIfPresent(
                 new RowId(table.oid(), table.keyOf(row)), (_, first) -> Math.min(first, savepoint));
     }
@@ -117,7 +187,7 @@ final class LockedRows {
     }
 
     void rollbackTo(long savepoint) {
-        if (unread.isEmpty()) return;
+        if (changedAfter.isEmpty()) return;
         changedAfter.replaceAll((_, first) -> first >= savepoint ? UNCHANGED : first);
     }
 

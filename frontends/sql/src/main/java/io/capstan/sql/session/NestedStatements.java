@@ -153,7 +153,10 @@ final class NestedStatements {
         Plan plan = plan(statement, frame);
         SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
         try {
-            StatementResult result = plan.run(frame.values());
+            StatementResult result =
+                    plan instanceof RowPlan query
+                            ? query.run(frame.values(), maxRows)
+                            : plan.run(frame.values());
             if (plan instanceof RowPlan ran) held.ran(ran);
             SqlType rowType = plan.columns().map(NestedStatements::rowType).orElse(null);
             long count = read(result, maxRows, rows);

@@ -10,6 +10,7 @@ import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
@@ -134,9 +135,34 @@ final class RowPlan implements Plan {
         return run(start(parameters));
     }
 
+    /// For a caller that reads at most `maxRows`, so that a query locks no others.
+    StatementResult run(@Nullable Object[] parameters, long maxRows) {
+        if (!bound.locksRows()
+                || bound.modifies()
+                || maxRows >= Integer.MAX_VALUE
+                || !(body instanceof Reading(QueryPlan plan))) return run(parameters);
+        Execution execution = start(parameters);
+        return query(plan, plan.openFirst((int) maxRows, execution), execution);
+    }
+
+    /// Where it can, the result locks a row only when that is fetched.
+    StatementResult runAsCursor(@Nullable Object[] parameters) {
+        if (!bound.locksRows() || callsRoutines() || !(body instanceof Reading(QueryPlan plan)))
+            return run(parameters);
+        Execution execution = start(parameters);
+        StatementResult result =
+                LockedRows.of(plan)
+                        .lockAsFetched(plan, execution, context.transaction())
+                        .orElse(null);
+        if (result == null) return run(execution);
+        context.transaction().verifyCatalog();
+        context.state().cursors().setRunning(result);
+        return result;
+    }
+
     StatementResult run(Execution execution) {
         return switch (body) {
-            case Reading(QueryPlan plan) -> query(plan, execution);
+            case Reading(QueryPlan plan) -> query(plan, plan.open(execution), execution);
             case Writing(DmlPlan plan) -> modify(plan, execution);
         };
     }
@@ -168,10 +194,9 @@ final class RowPlan implements Plan {
         };
     }
 
-    private StatementResult query(QueryPlan plan, Execution execution) {
+    private StatementResult query(QueryPlan plan, RowCursor rows, Execution execution) {
         LockedRows locked = bound.locksRows() ? LockedRows.of(plan) : LockedRows.NONE;
-        StatementResult result =
-                StatementResult.counting("SELECT", locked.track(plan.open(execution), execution));
+        StatementResult result = StatementResult.counting("SELECT", locked.track(rows, execution));
         context.accounting().computes(result);
         if (!onlyReads()) {
             result.skipChanged(locked);

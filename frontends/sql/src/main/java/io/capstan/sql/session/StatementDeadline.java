@@ -5,6 +5,7 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.LockOwner;
 import io.capstan.sql.store.WaitLimit;
 
 /// Ends the running statement when it is cancelled or `statement_timeout` has passed.
@@ -17,6 +18,7 @@ final class StatementDeadline implements WaitLimit {
     private final SqlClient client;
     private final SessionActivity activity;
     private final LoopBudget loop = new LoopBudget();
+    private final LockOwner owner = new LockOwner();
     private boolean running;
     private long startMicros;
     private long endMicros = NO_DEADLINE;
@@ -78,6 +80,11 @@ final class StatementDeadline implements WaitLimit {
         if (endMicros != NO_DEADLINE && environment.unixMicros() >= endMicros)
             throw new SqlException(
                     SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
+    }
+
+    @Override
+    public LockOwner owner() {
+        return owner;
     }
 
     @Override

@@ -29,6 +29,7 @@ final class StatementResult {
     private @Nullable StatementMemory memory;
     private long bufferedBytes;
     private long rowCount;
+    private boolean locksAsFetched;
 
     private StatementResult(String tag, boolean tagCountsRows, @Nullable RowCursor source) {
         this.tag = tag;
@@ -50,6 +51,15 @@ final class StatementResult {
     static StatementResult counting(String command, RowCursor rows) {
         var result = new StatementResult(command, true, rows);
         var _ = result.bufferOne();
+        return result;
+    }
+
+    /// For rows that are found already and take `bytes`. They are never computed ahead.
+    static StatementResult lockingAsFetched(RowCursor rows, LockedRows locked, long bytes) {
+        var result = new StatementResult("SELECT", true, rows);
+        result.locksAsFetched = true;
+        result.lockedRows = locked;
+        result.bufferedBytes = bytes;
         return result;
     }
 
@@ -131,6 +141,7 @@ final class StatementResult {
 
     /// Like [#bufferAll], but spills where that would need much memory.
     void holdAll(long limitBytes) {
+        if (locksAsFetched) return;
         StatementMemory statement = memory;
         if (statement == null || !statement.canSpill()) {
             bufferAll(limitBytes);

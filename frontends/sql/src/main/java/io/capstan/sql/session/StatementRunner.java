@@ -93,7 +93,7 @@ final class StatementRunner {
     }
 
     <T> T finish(Begun begun, Supplier<T> statement) {
-        state.tableLocks().beginStatement(begun.first());
+        state.tableLocks().beginStatement(begun.first(), context::isRepeatable);
         try {
             return repeat(begun, statement);
         } finally {

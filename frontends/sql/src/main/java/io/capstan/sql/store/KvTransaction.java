@@ -103,6 +103,8 @@ public interface KvTransaction {
     /// The same for all its locks in the keyspace.
     default void confirmLocks(String keyspace) {}
 
+    KvLocks locks();
+
     /// Buffers a write. The value can be empty.
     void put(String keyspace, Bytes key, Bytes value);
 

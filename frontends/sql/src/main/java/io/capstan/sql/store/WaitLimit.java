@@ -1,5 +1,7 @@
 package io.capstan.sql.store;
 
+import org.jspecify.annotations.Nullable;
+
 /// Tells the store when to stop waiting. The answers change from statement to statement, so the
 /// store asks again during every call.
 public interface WaitLimit {
@@ -10,6 +12,11 @@ public interface WaitLimit {
     /// How long one call may wait for a row lock before it fails with `LOCK_NOT_AVAILABLE`; 0 means
     /// without limit.
     long lockTimeoutMillis();
+
+    /// Null if the transaction is the only one of its thread.
+    default @Nullable LockOwner owner() {
+        return null;
+    }
 
     /// Long work has spent this time on one batch, and has no transaction open. Work that nobody
     /// waits for may pause here.

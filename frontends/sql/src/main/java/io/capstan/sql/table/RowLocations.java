@@ -1,20 +1,24 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.ComputedIndex;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Tids;
+import io.capstan.sql.type.ValueEncoding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Converts between the keys of a table's rows and their [`ctid`][Tids]. A row keeps its `ctid` for
-/// as long as it keeps its primary key.
+/// Converts between the keys of a table's rows and their [`ctid`][Tids]. A row keeps its
+/// **location** for as long as it keeps its primary key. The `ctid` that users see adds a hash of
+/// its values.
 public record RowLocations(StoredTable table) {
     /// Lets the planner find a row by its `ctid` as by a unique key.
     static final ComputedIndex INDEX =
@@ -59,8 +63,29 @@ public record RowLocations(StoredTable table) {
                         .toArray());
     }
 
+    /// Columns count by name, because partitions may have them in another order.
+    Bytes withVersion(Bytes location, @Nullable Object[] row) {
+        if (!table.hasVersionedTids()) return location;
+        long hash = 0;
+        List<TableColumn> columns = table.definition().columns();
+        for (int i = 0; i < columns.size(); i++) {
+            if (row[i] == null) continue;
+            var out = new WireWriter().raw(Bytes.utf8(columns.get(i).name()));
+            ValueEncoding.write(out, columns.get(i).type(), row[i]);
+            hash += Tids.hash(out.take());
+        }
+        return Tids.withVersion(location, (int) hash);
+    }
+
+    /// Whether the row at the location of `tid` is still the one that it names.
+    boolean isCurrent(Bytes tid, @Nullable Object[] row) {
+        Bytes location = Tids.location(tid);
+        return location.equals(tid) || withVersion(location, row).equals(tid);
+    }
+
     /// Empty if no row can have this `ctid`.
-    public Bytes keyOf(Bytes tid) {
+    public Bytes keyOf(Bytes ctid) {
+        Bytes tid = Tids.location(ctid);
         if (!Tids.isNumber(tid))
             return prefixBytes() == 0 ? Tids.key(tid) : table.rowKey(Tids.key(tid));
         return hasIntegerKey() && Tids.fits(Tids.number(tid))

@@ -64,6 +64,7 @@ public final class StoredTable
     private final @Nullable CatalogNamespace names;
     private final @Nullable TableTree tree;
     private @Nullable StoredTable withDescendants;
+    private @Nullable List<KeyFormat> referencedKeys;
 
     /// Without the indexes on expressions and the partial ones.
     public StoredTable(String schema, TableDefinition definition) {
@@ -270,8 +271,13 @@ public final class StoredTable
     }
 
     @Override
-    public Bytes tidOf(@Nullable Object[] primaryKey) {
-        return new RowLocations(this).ofKey(primaryKey);
+    public Bytes tidOf(@Nullable Object[] row) {
+        var locations = new RowLocations(this);
+        return locations.withVersion(
+                tree == null
+                        ? locations.of(row)
+                        : (Bytes) Objects.requireNonNull(row[row.length - 1]),
+                row);
     }
 
     @Override
@@ -372,5 +378,37 @@ public final class StoredTable
 
     KeyFormat keyFormat(Index index) {
         return Objects.requireNonNull(keyFormats.get(index.name()));
+    }
+
+    /// The indexes whose entries the writers of children lock.
+    List<KeyFormat> referencedKeys() {
+        if (referencedKeys == null)
+            referencedKeys =
+                    definition.allIndexes().stream()
+                            .filter(this::isReferenced)
+                            .map(index -> KeyFormat.of(definition, index))
+                            .toList();
+        return referencedKeys;
+    }
+
+    private boolean isReferenced(IndexDefinition index) {
+        if (index.kind() == IndexDefinition.Kind.REFERENCED) return true;
+        if (names == null || index.isPrimary() || !index.isUnique()) return false;
+        List<Integer> oids = names.catalog().withAncestors(definition, index.oid());
+        return names.catalog().referencesToRowsOf(definition).stream()
+                .anyMatch(reference -> oids.contains(reference.key().parentIndexOid()));
+    }
+
+    /// Whether a `ctid` changes with its row. A parent by inheritance lacks columns of its
+    /// children, so the two could not agree on one.
+    boolean hasVersionedTids() {
+        if (definition.columns().size() == 1
+                && definition.primaryKey().isPresent()
+                && !definition.isPartition()
+                && !definition.isPartitioned()) return false;
+        return definition.isPartition()
+                || definition.isPartitioned()
+                || (definition.traits().parentOids().isEmpty()
+                        && (names == null || names.catalog().children(oid()).isEmpty()));
     }
 }

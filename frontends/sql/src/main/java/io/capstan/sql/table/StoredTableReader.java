@@ -175,15 +175,22 @@ record StoredTableReader(
     public List<@Nullable Object @Nullable []> lookup(
             Index index, List<Object[]> keys, BitSet columns) {
         if (table.covers(index, columns)) return lookUpEntries(index, keys, columns);
+        if (index.equals(RowLocations.INDEX.index())) return lookUpTids(keys);
         List<Bytes> rowKeys =
-                index.equals(RowLocations.INDEX.index())
-                        ? keys.stream()
-                                .map(tid -> new RowLocations(table).keyOf((Bytes) tid[0]))
-                                .toList()
-                        : index.primary()
-                                ? encode(keys)
-                                : findRowKeys(table.keyFormat(index), keys);
+                index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys);
         return decode(rowKeys, readPossible(rowKeys, this::fetch), columns);
+    }
+
+    private List<@Nullable Object @Nullable []> lookUpTids(List<Object[]> tids) {
+        var locations = new RowLocations(table);
+        List<Bytes> keys = tids.stream().map(tid -> locations.keyOf((Bytes) tid[0])).toList();
+        List<@Nullable Object @Nullable []> rows =
+                decode(keys, readPossible(keys, this::fetch), table.allColumns());
+        for (int i = 0; i < rows.size(); i++) {
+            @Nullable Object[] row = rows.get(i);
+            if (row != null && !locations.isCurrent((Bytes) tids.get(i)[0], row)) rows.set(i, null);
+        }
+        return rows;
     }
 
     private List<@Nullable Object @Nullable []> lookUpEntries(
@@ -235,12 +242,7 @@ record StoredTableReader(
     List<@Nullable Object @Nullable []> lockKeys(List<Bytes> keys, RowLock lock) {
         try {
             List<@Nullable Bytes> values =
-                    readPossible(
-                            keys,
-                            possible ->
-                                    lock.concernsKey() && !lock.exclusive()
-                                            ? new KeyShareLocks(table, store).lock(possible, lock)
-                                            : store.lock(possible, lock));
+                    readPossible(keys, possible -> lockPresent(possible, lock));
             if (suggestChangedTable(values, lock)) store.requireSameTable();
             return decode(keys, values, table.allColumns());
         } catch (KvException failure) {
@@ -251,6 +253,35 @@ record StoredTableReader(
                     "could not obtain lock on row in relation \"%s\"",
                     table.name());
         }
+    }
+
+    private List<@Nullable Bytes> lockPresent(List<Bytes> keys, RowLock lock) {
+        List<@Nullable Bytes> values =
+                !lock.concernsKey()
+                        ? store.lock(keys, lock)
+                        : lock.exclusive()
+                                ? new ParentLocks(table, store).lock(keys, lock)
+                                : new KeyShareLocks(table, store).lock(keys, lock);
+        // A skipped row looks like an absent one here, so the store has seen to these.
+        if (lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED) return values;
+        List<Bytes> absent = new ArrayList<>(0);
+        for (int i = 0; i < keys.size(); i++) if (values.get(i) == null) absent.add(keys.get(i));
+        if (!absent.isEmpty()) store.undoLock(absent);
+        return values;
+    }
+
+    @Override
+    public boolean locksWithoutRisk(Object[] primaryKey, RowLock lock) {
+        if (lock.concernsKey() && !table.referencedKeys().isEmpty()) return false;
+        Bytes key = table.format().key(primaryKey);
+        return isImpossible(key) || store.locksWithoutRisk(key, lock);
+    }
+
+    @Override
+    public void undoLock(Object[] primaryKey, RowLock lock) {
+        Bytes key = table.format().key(primaryKey);
+        if (lock.concernsKey()) new ParentLocks(table, store).undoLock(key);
+        else store.undoLock(List.of(key));
     }
 
     private boolean suggestChangedTable(List<@Nullable Bytes> locked, RowLock lock) {

@@ -18,8 +18,12 @@ public final class Tids {
     /// The numbers from here on stand for keys.
     private static final long FIRST_OF_KEYS = 1L << 47;
 
+    /// The numbers from here on have a small integer key as their block, and a version as offset.
+    private static final long FIRST_OF_VERSIONS = 1L << 46;
+
     private static final int NUMBER = 0;
     private static final int KEY = 1;
+    private static final int VERSIONED = 2;
     private static final int NUMBER_BYTES = 6;
     private static final int OFFSET_BITS = 16;
     private static final int MAX_OFFSET = 0xffff;
@@ -52,7 +56,7 @@ public final class Tids {
 
     /// Whether an integer key can be its row's number.
     public static boolean fits(long key) {
-        return key >= 0 && key < FIRST_OF_KEYS;
+        return key >= 0 && key < FIRST_OF_VERSIONS;
     }
 
     public static Bytes ofNumber(long number) {
@@ -61,6 +65,22 @@ public final class Tids {
 
     public static Bytes ofKey(Bytes key) {
         return new WireWriter(key.length() + 1).u8(KEY).raw(key).take();
+    }
+
+    /// Names one version of the row at a location. Such values sort by their locations.
+    public static Bytes withVersion(Bytes location, int version) {
+        if (isNumber(location) && number(location) < FIRST_OF_VERSIONS >> OFFSET_BITS)
+            return ofNumber(
+                    FIRST_OF_VERSIONS | number(location) << OFFSET_BITS | (version & MAX_OFFSET));
+        return new WireWriter().u8(VERSIONED).raw(location).i32(version).take();
+    }
+
+    /// The value without its version, if it has one.
+    public static Bytes location(Bytes tid) {
+        if (tid.at(0) == VERSIONED) return tid.slice(1, tid.length() - Integer.BYTES);
+        boolean hasVersion =
+                isNumber(tid) && number(tid) >= FIRST_OF_VERSIONS && number(tid) < FIRST_OF_KEYS;
+        return hasVersion ? ofNumber((number(tid) - FIRST_OF_VERSIONS) >> OFFSET_BITS) : tid;
     }
 
     public static boolean isNumber(Bytes tid) {
@@ -114,7 +134,7 @@ public final class Tids {
                 .orElseGet(() -> ofNumber(number));
     }
 
-    private static long hash(Bytes tid) {
+    public static long hash(Bytes tid) {
         return FIRST_OF_KEYS | (Lookup3.hash(tid.toArray(), 0) & (FIRST_OF_KEYS - 1));
     }
 }

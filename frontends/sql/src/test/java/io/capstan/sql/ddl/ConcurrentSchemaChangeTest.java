@@ -42,6 +42,7 @@ class ConcurrentSchemaChangeTest {
     @Test
     void aWriteThatTheIndexBuildCouldNotSeeDoesNotCommit() {
         app.execute("begin; insert into t values (2, 10)");
+        app.store().loseLocks();
         admin.execute("begin; create unique index on t (v)");
         var commit = app.blockedOutcome("commit");
         admin.execute("commit");
@@ -81,6 +82,7 @@ class ConcurrentSchemaChangeTest {
     @Test
     void aRolledBackIndexBuildAbortsNoWriter() {
         app.execute("begin; insert into t values (2, 20)");
+        app.store().loseLocks();
         admin.execute("begin; create index on t (v); rollback");
         assertThat(app.outcome("commit")).isEqualTo("COMMIT");
     }
@@ -112,6 +114,7 @@ class ConcurrentSchemaChangeTest {
     void aDeleteThatDidNotKnowOfAForeignKeyDoesNotCommit() {
         admin.execute("create unique index on t (v)");
         app.execute("begin; delete from t");
+        app.store().loseLocks();
         admin.execute("create table child (v int references t (v))");
         assertThat(app.outcome("commit")).isEqualTo("40001");
     }

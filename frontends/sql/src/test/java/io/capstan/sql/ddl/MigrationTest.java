@@ -67,11 +67,10 @@ class MigrationTest {
     @Test
     void aLockThatHasWaitedThroughAMigrationReadsTheNewColumns() {
         admin.execute("begin; update t set v = 11");
-        var update = app.blockedOutcome("begin; update t set v = v + 1 where v = 10 or v = 11");
+        var update = app.blockedOutcome("update t set v = v + 1 where v = 10 or v = 11");
         admin.execute(
                 "alter table t add w int; update t set w = v; alter table t drop v; alter table t rename w to v; commit");
         assertThat(update.join()).isEqualTo("UPDATE 1");
-        app.execute("commit");
         assertThat(app.rows("table t")).containsExactly("1|12");
     }
 
@@ -97,8 +96,9 @@ class MigrationTest {
     }
 
     @Test
-    void aWriterThatWasAlreadyOpenDoesNotCommit() {
+    void aWriterThatHasLostItsLocksDoesNotCommit() {
         app.execute("begin; insert into t values (2, 20)");
+        app.store().loseLocks();
         admin.execute("begin; " + COPY_TO_NEW_TABLE);
         var commit = app.blockedOutcome("commit");
         admin.execute("drop table old; commit");
@@ -127,6 +127,7 @@ class MigrationTest {
         TestDatabase scanner = app.connect();
         app.execute("begin; select from t where id = 1 for share");
         scanner.execute("begin isolation level repeatable read; table t for share");
+        app.store().loseLocks();
         admin.execute(change);
         assertThat(app.outcome("insert into log values (1); commit")).isEqualTo("40001");
         assertThat(scanner.outcome("insert into log values (1); commit")).isEqualTo("40001");

@@ -69,6 +69,7 @@ final class TriggersTest {
     @Test
     void anOpenWriterCannotCommitPastANewTrigger() {
         otherNode.execute("begin; insert into t values (1)");
+        db.store().loseLocks();
 
         db.execute("create trigger fired after insert on t for each row execute function note()");
 

@@ -34,6 +34,7 @@ final class TableKindsTest {
         first.execute("create table rest partition of p default");
         first.execute("begin; insert into p values (1)");
 
+        first.store().loseLocks();
         second.execute("create table ones partition of p for values in (1)");
 
         assertThat(first.outcome("commit")).isEqualTo("40001");

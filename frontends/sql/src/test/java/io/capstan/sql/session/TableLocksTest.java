@@ -126,8 +126,17 @@ class TableLocksTest {
     }
 
     @Test
-    void aWriterThatWasAlreadyOpenDoesNotCommit() {
+    void aLockWaitsForAnOpenWriter() {
         two.execute("begin; insert into t values (2)");
+        var lock = one.blockedOutcome("begin; lock t in share mode");
+        assertThat(two.outcome("commit")).isEqualTo("COMMIT");
+        assertThat(lock.join()).isEqualTo("LOCK TABLE");
+    }
+
+    @Test
+    void aWriterThatHasLostItsLocksDoesNotCommit() {
+        two.execute("begin; insert into t values (2)");
+        two.store().loseLocks();
         one.execute("begin; lock t in share mode");
         var commit = two.blockedOutcome("commit");
         one.execute("commit");

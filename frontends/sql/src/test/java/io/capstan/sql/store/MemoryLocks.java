@@ -61,6 +61,24 @@ final class MemoryLocks {
                                 STRENGTHS.indexOf(held) > STRENGTHS.indexOf(asked) ? held : asked);
     }
 
+    boolean isFree(KvTransaction owner, Address address, LockMode mode) {
+        waiting.put(owner, new Request(address, mode));
+        boolean isFree = blockers(owner).isEmpty();
+        waiting.remove(owner);
+        return isFree;
+    }
+
+    /// Shared locks on all addresses, or on none.
+    boolean tryShare(KvTransaction owner, List<Address> addresses) {
+        try {
+            for (Address address : addresses) acquire(owner, address, LockMode.SHARED, null);
+            return true;
+        } catch (KvException _) {
+            addresses.forEach(address -> release(owner, address));
+            return false;
+        }
+    }
+
     void release(KvTransaction owner, Address address) {
         Map<KvTransaction, LockMode> held = holders.get(address);
         if (held != null && held.remove(owner) != null && held.isEmpty()) holders.remove(address);
@@ -88,12 +106,18 @@ final class MemoryLocks {
     }
 
     private boolean waitsForItself(KvTransaction waiter) {
-        Set<KvTransaction> reached = new LinkedHashSet<>();
+        Set<Object> reached = new LinkedHashSet<>();
         Deque<KvTransaction> open = new ArrayDeque<>(blockers(waiter));
         while (!open.isEmpty()) {
-            KvTransaction next = open.removeFirst();
-            if (reached.add(next)) open.addAll(blockers(next));
+            Object next = sessionOf(open.removeFirst());
+            if (!reached.add(next)) continue;
+            for (KvTransaction other : waiting.keySet())
+                if (sessionOf(other).equals(next)) open.addAll(blockers(other));
         }
-        return reached.contains(waiter);
+        return reached.contains(sessionOf(waiter));
+    }
+
+    private static Object sessionOf(KvTransaction transaction) {
+        return ((MemoryTransaction) transaction).session();
     }
 }

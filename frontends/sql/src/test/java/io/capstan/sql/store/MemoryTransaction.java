@@ -35,6 +35,8 @@ final class MemoryTransaction implements KvTransaction {
     private final List<ScannedPage> verified = new ArrayList<>();
     private final List<Runnable> undo = new ArrayList<>();
     private final Set<Address> expectedEarlier = new HashSet<>();
+    private final Map<Address, Integer> lockRequests = new LinkedHashMap<>();
+    private final Map<KvLocks.SharedKeys, MemoryTransaction> sharers = new LinkedHashMap<>();
     private long writtenBytes;
     private long snapshot;
 
@@ -141,12 +143,14 @@ final class MemoryTransaction implements KvTransaction {
     private @Nullable Bytes acquire(Address address, LockMode mode, @Nullable WaitLimit wait) {
         Invariant.check(!readOnly, "a read-only transaction locks %s", address);
         database.locks.acquire(this, address, mode, wait);
+        lockRequests.merge(address, 1, Integer::sum);
         long newest = database.read(address, database.time).time();
         if (mode == LockMode.KEY_SHARED) {
             if (!locked.containsKey(address)) undo.add(() -> database.locks.release(this, address));
         } else if (locked.putIfAbsent(address, newest) == null) {
             undo.add(() -> {
                 locked.remove(address);
+                lockRequests.remove(address);
                 database.locks.release(this, address);
             });
         }
@@ -211,7 +215,10 @@ final class MemoryTransaction implements KvTransaction {
 
     @Override
     public void commit() {
-        if (undo.isEmpty()) return;
+        if (undo.isEmpty()) {
+            rollback();
+            return;
+        }
         synchronized (database) {
             try {
                 database.runCommitHook();
@@ -242,6 +249,7 @@ final class MemoryTransaction implements KvTransaction {
     @Override
     public void rollback() {
         rollbackTo(0);
+        List.copyOf(sharers.keySet()).forEach(locks()::unshare);
     }
 
     private @Nullable Bytes value(Address address, long at) {
@@ -287,5 +295,82 @@ final class MemoryTransaction implements KvTransaction {
             throw new KvException(
                     KvException.Kind.SERIALIZATION,
                     "could not serialize access due to concurrent update");
+    }
+
+    Object session() {
+        LockOwner owner = limit.owner();
+        return owner == null ? this : owner;
+    }
+
+    @Override
+    public KvLocks locks() {
+        return new Locks();
+    }
+
+    private final class Locks implements KvLocks {
+        @Override
+        public boolean reserve(String keyspace, Bytes key, LockMode mode) {
+            synchronized (database) {
+                return database.locks.isFree(
+                        MemoryTransaction.this, new Address(keyspace, key), mode);
+            }
+        }
+
+        @Override
+        public void undo(String keyspace, List<Bytes> keys) {
+            synchronized (database) {
+                for (Bytes key : keys) {
+                    var address = new Address(keyspace, key);
+                    if (lockRequests.merge(address, -1, Integer::sum) > 0
+                            || writesTo(keyspace).containsKey(key)) continue;
+                    lockRequests.remove(address);
+                    locked.remove(address);
+                    database.locks.release(MemoryTransaction.this, address);
+                }
+            }
+        }
+
+        @Override
+        public long mark() {
+            return 0;
+        }
+
+        /// The rollback has released them.
+        @Override
+        public void undoSince(long mark) {}
+
+        @Override
+        public void onlyHold() {}
+
+        @Override
+        public Sharing share(SharedKeys keys) {
+            synchronized (database) {
+                var sharer =
+                        sharers.computeIfAbsent(
+                                keys,
+                                _ -> new MemoryTransaction(database, isolation, false, limit));
+                return database.locks.tryShare(sharer, addresses(keys))
+                        ? Sharing.HELD_THROUGHOUT
+                        : Sharing.REFUSED;
+            }
+        }
+
+        @Override
+        public void unshare(SharedKeys keys) {
+            synchronized (database) {
+                MemoryTransaction sharer = sharers.remove(keys);
+                if (sharer != null)
+                    addresses(keys).forEach(address -> database.locks.release(sharer, address));
+            }
+        }
+
+        private static List<Address> addresses(SharedKeys keys) {
+            return keys.keys().stream().map(key -> new Address(keys.keyspace(), key)).toList();
+        }
+
+        @Override
+        public long lingerMillis() {
+            return 0;
+        }
     }
 }

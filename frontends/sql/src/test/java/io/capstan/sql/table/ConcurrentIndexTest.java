@@ -89,6 +89,7 @@ class ConcurrentIndexTest {
         writer.execute("begin; insert into t values (10, 10)");
         db.execute("set lock_timeout = 1");
         assertThat(db.outcome("create index concurrently i on t (v)")).isEqualTo("55P03");
+        db.store().loseLocks();
         db.execute("begin; lock table t in share mode; commit");
         assertThat(writer.outcome("commit")).isEqualTo("40001");
         db.execute("drop index concurrently i");

@@ -64,6 +64,7 @@ class TablePolicyTest {
         db.execute("create table a (id int primary key)");
         TestDatabase writer = db.connect();
         writer.execute("begin; insert into a values (1)");
+        db.store().loseLocks();
         db.execute("alter table a set (version_age = '1h')");
         assertThat(writer.outcome("commit")).isEqualTo("40001");
     }

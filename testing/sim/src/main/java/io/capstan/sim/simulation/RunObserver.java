@@ -222,6 +222,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
                 case ActorEvent.LieDetected(var liar, var lie) ->
                         writeLine(actor, "saw that " + liar + " " + lie.description());
                 case ActorEvent.EpochProposed _ -> writeLine(actor, "proposed an epoch row");
+                case ActorEvent.LeadershipOffered _ -> {}
                 case ActorEvent.RowsCompared _ -> writeLine(actor, "compared its rows with all");
                 case ActorEvent.RowsRepaired(int rows, var from) ->
                         writeLine(actor, "repaired " + rows + " rows from " + from);

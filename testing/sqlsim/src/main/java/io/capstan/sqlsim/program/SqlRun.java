@@ -4,6 +4,7 @@ import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.transaction.IsolationCheck;
@@ -80,6 +81,11 @@ public final class SqlRun {
         return options.maxPendingReads() < ReplicationOptions.DEFAULT.maxPendingReads()
                 || options.maxUncommittedEntries()
                         < ReplicationOptions.DEFAULT.maxUncommittedEntries();
+    }
+
+    /// Whether the cluster only undergoes planned changes.
+    boolean hasNoFaults() {
+        return FaultKind.parse("none").containsAll(run.config().faultKinds());
     }
 
     boolean isReadCommitted() {

@@ -11,7 +11,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.KvTransaction.LockMode;
-import io.capstan.sql.store.WaitLimit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -30,10 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class AdvisoryLocks {
     /// With more locks, a session gets 54000.
     private static final int MAX_LOCKS = 1000;
-
-    /// The store cannot see a cycle that runs through two transactions of one session. So a session
-    /// that holds locks waits only this long for an advisory lock, and then gets 40P01.
-    private static final long MAX_WAIT_WITH_LOCKS_SECONDS = 10;
 
     /// When a lock is released.
     public enum Scope {
@@ -84,7 +79,7 @@ public final class AdvisoryLocks {
     private final Database database;
     private final Bytes token;
     private final AdvisoryOwners owners;
-    private final CurrentLimit limit;
+
     private final Map<Bytes, HeldLock> held = new LinkedHashMap<>();
 
     /// `token` tells this session from all others.
@@ -92,7 +87,6 @@ public final class AdvisoryLocks {
         this.database = database;
         this.token = Bytes.ofLong(token);
         owners = new AdvisoryOwners(database.keyspace(), this.token);
-        limit = new CurrentLimit();
     }
 
     public long token() {
@@ -128,24 +122,22 @@ public final class AdvisoryLocks {
                         SqlState.SERIALIZATION_FAILURE,
                         "another session has taken an advisory lock that this session held")
                 .withDetail(
-                        "A lock becomes free when a leader changes, when this node does not renew its lease for "
+                        "A lock becomes free when a leader fails, and when this node does not renew its lease for "
                                 + Durations.format(TransactionLimits.LOCK_LEASE)
-                                + ", and after an hour.")
+                                + ".")
                 .withHint("Unlock, lock again, and repeat the work.");
     }
 
     /// Returns false if another session is in the way and `waits` is false.
-    public boolean lock(
-            Bytes name, LockMode mode, Scope scope, boolean waits, SqlTransaction transaction) {
+    public boolean lock(Bytes name, LockMode mode, Scope scope, boolean waits) {
         // An older node would not remove the owner row of a shared holder that has lost its lock.
         if (mode == LockMode.SHARED)
             database.store().require(Feature.SQL_OBJECTS, "a shared advisory lock");
         HeldLock lock = held.get(name);
-        limit.beginWaitWithLocks(
-                transaction.blocksOthers() || !held.isEmpty() ? database.unixMicros() : null);
+
         if (lock == null || lock.lost) lock = acquire(name, mode, waits);
         else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;
-        limit.beginWaitWithLocks(null);
+
         if (lock == null) return false;
         if (scope == Scope.SESSION) lock.count(mode).inSession++;
         else lock.count(mode).inTransaction = true;
@@ -183,7 +175,9 @@ public final class AdvisoryLocks {
 
     /// A transaction that has the lock; null if another is in the way and `waits` is false.
     private @Nullable KvTransaction newHolder(Bytes name, LockMode mode, boolean waits) {
-        KvTransaction holder = database.store().begin(Isolation.READ_COMMITTED, false, null, limit);
+        KvTransaction holder =
+                database.store().begin(Isolation.READ_COMMITTED, false, null, database.waitLimit());
+        holder.locks().onlyHold();
         boolean hasLock = false;
         try {
             hasLock = take(holder, name, mode, waits);
@@ -202,8 +196,6 @@ public final class AdvisoryLocks {
         } catch (KvException refusal) {
             if (!waits && refusal.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
             throw refusal;
-        } finally {
-            limit.beginWaitWithLocks(null);
         }
     }
 
@@ -288,34 +280,5 @@ public final class AdvisoryLocks {
                     database.trySeparately(1, separate -> owners.remove(name, lock.mode, separate));
                     lock.holder.rollback();
                 });
-    }
-
-    /// The limit of whatever wait of a holder is going on.
-    private final class CurrentLimit implements WaitLimit {
-        private @Nullable Long startMicros;
-
-        /// Null if the session holds no other locks, or does not wait.
-        void beginWaitWithLocks(@Nullable Long waitStartMicros) {
-            startMicros = waitStartMicros;
-        }
-
-        @Override
-        public void check() {
-            database.waitLimit().check();
-            if (startMicros == null
-                    || database.unixMicros() - startMicros
-                            < MAX_WAIT_WITH_LOCKS_SECONDS * 1_000_000) return;
-            throw SqlErrors.of(
-                            SqlState.DEADLOCK_DETECTED,
-                            "possible deadlock: waited %s s for an advisory lock while holding"
-                                    + " other locks",
-                            MAX_WAIT_WITH_LOCKS_SECONDS)
-                    .withHint("Take the advisory lock first.");
-        }
-
-        @Override
-        public long lockTimeoutMillis() {
-            return database.waitLimit().lockTimeoutMillis();
-        }
     }
 }

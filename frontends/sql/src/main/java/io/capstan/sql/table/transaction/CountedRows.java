@@ -86,6 +86,16 @@ public record CountedRows(
     }
 
     @Override
+    public boolean locksWithoutRisk(Bytes key, RowLock lock) {
+        return rows.locksWithoutRisk(key, lock);
+    }
+
+    @Override
+    public void undoLock(List<Bytes> keys) {
+        rows.undoLock(keys);
+    }
+
+    @Override
     public void requireSameTable() {
         rows.requireSameTable();
     }

@@ -208,8 +208,7 @@ public final class Database {
     /// commit, so a repetition must be harmless.
     <T> T computeSeparately(Function<KvTransaction, T> work) {
         return repeat(() -> {
-            KvTransaction transaction =
-                    begin(Isolation.READ_COMMITTED, false, null, new SeparateWait(waitLimit));
+            KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, waitLimit);
             try {
                 T result = work.apply(transaction);
                 transaction.commit();
@@ -223,20 +222,16 @@ public final class Database {
     /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
     @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, Bytes> change) {
         return repeat(() ->
-                        Optional.ofNullable(
-                                store.getAndUpdate(
-                                        keyspace, key, change, new SeparateWait(waitLimit))))
+                        Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))
                 .orElse(null);
     }
 
     private <T> T repeat(Supplier<T> transaction) {
         for (int attempt = 1; ; attempt++) {
-            long startMicros = unixMicros();
             try {
                 return transaction.get();
             } catch (KvException failure) {
-                if (new SeparateWait(waitLimit).hasCaused(failure, unixMicros() - startMicros))
-                    throw SeparateWait.conflict();
+
                 if (!failure.isConflict() && failure.kind() != KvException.Kind.UNKNOWN_COMMIT)
                     throw failure;
                 // The user's transaction has not committed, so its outcome is not unknown.

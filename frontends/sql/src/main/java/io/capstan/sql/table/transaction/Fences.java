@@ -199,6 +199,6 @@ final class Fences {
         return new KvException(
                 KvException.Kind.SERIALIZATION,
                 "could not serialize access: this transaction lost a table lock, as happens when a"
-                        + " leader changes, and another one has used the table");
+                        + " leader fails, and another one has used the table");
     }
 }

@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,21 @@ record KeyMoves(SqlTransaction transaction, String keyspace) {
                         .computeSeparately(separate -> separate.getAll(keyspace, markers));
         return newest.stream().anyMatch(Objects::nonNull)
                 && !newest.equals(transaction.read(store -> store.getAll(keyspace, markers)));
+    }
+
+    /// Tells later statements whether one of these keys may have moved since the present snapshot.
+    Predicate<Bytes> watch(List<Bytes> keys) {
+        List<Bytes> markers = keys.stream().map(KeyMoves::marker).distinct().toList();
+        List<@Nullable Bytes> before = transaction.read(store -> store.getAll(keyspace, markers));
+        return key -> {
+            Bytes newest =
+                    transaction
+                            .database()
+                            .computeSeparately(
+                                    separate -> separate.getAll(keyspace, List.of(marker(key))))
+                            .getFirst();
+            return newest != null && !newest.equals(before.get(markers.indexOf(marker(key))));
+        };
     }
 
     private static Bytes marker(Bytes key) {

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
@@ -91,6 +92,12 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     @Override
     public void confirmLock(String keyspace, Bytes key) {
         store.confirmLock(keyspace, PartitionedKeys.stored(keyspace, key));
+    }
+
+    /// It takes stored keys.
+    @Override
+    public KvLocks locks() {
+        return store.locks();
     }
 
     @Override

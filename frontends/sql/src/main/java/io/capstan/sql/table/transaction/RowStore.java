@@ -30,6 +30,15 @@ public interface RowStore extends WriteTarget, ScanSource {
     /// The newest values; null also for a row that was skipped because it is locked.
     List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock);
 
+    /// False if an exclusive lock of this key may have to wait while the transaction holds others.
+    /// Otherwise the caller must lock it next.
+    default boolean locksWithoutRisk(Bytes key, RowLock lock) {
+        return true;
+    }
+
+    /// Takes back a call of [#lock] for these keys, none of which it has skipped.
+    default void undoLock(List<Bytes> keys) {}
+
     @Override
     default List<@Nullable Bytes> lockForWrite(List<Bytes> keys) {
         return lock(keys, RowLock.FOR_WRITE);

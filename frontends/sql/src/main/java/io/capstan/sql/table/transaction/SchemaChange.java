@@ -96,7 +96,7 @@ public final class SchemaChange {
         }
         int oid = table.oid();
         if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
-        locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.LONG);
+        locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
         locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);
         locks.fences().requireOwn(oid, transaction);
         fencedOids.add(oid);
@@ -109,7 +109,7 @@ public final class SchemaChange {
         locks.lock(
                 base.table(table.oid()),
                 TableLockMode.SHARE_UPDATE_EXCLUSIVE,
-                TableLocks.Wait.LONG);
+                TableLocks.Wait.ALONE_IF_POSSIBLE);
         onlineOids.add(table.oid());
     }
 
@@ -125,7 +125,7 @@ public final class SchemaChange {
                         locks.lock(
                                 (RelationDefinition) base.entry(oid).orElseThrow(),
                                 mode,
-                                TableLocks.Wait.LONG));
+                                TableLocks.Wait.ALONE_IF_POSSIBLE));
     }
 
     /// [#excludeWriters] if `edited` has changed or dropped the table, or renamed its schema.

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// | COMMIT | requires that a and b still have them | the same |
 ///
 /// If `TRUNCATE b` commits between the updates, then the first time UPDATE b finds the new catalog
-/// and starts again with it. Later it writes to the old storage, and the commit fails with 40001.
-/// If b is fenced before UPDATE a, only the guess fails, and UPDATE a starts again without guesses.
+/// and starts again with it. Later it does so too, since its node has had to lock b anew. If b is
+/// fenced before UPDATE a, only the guess fails, and UPDATE a starts again without guesses.
 ///
 /// A table that the session has [locked][TableLocks] is left out, since it may have a fence that
 /// the session can pass. [Fences] verifies it at the commit.
@@ -87,6 +87,11 @@ final class SchemaChecks {
         written.add(row);
         locks.noteWritten(row.tableOid());
         if (!isRecent()) verified.remove(row);
+    }
+
+    /// The table may have changed since it was guessed.
+    void distrust(TableVersionRow row) {
+        verified.remove(row);
     }
 
     /// TRUNCATE and rewrites change what a table holds without touching the keys that were read.

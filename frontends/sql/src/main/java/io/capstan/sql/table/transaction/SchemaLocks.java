@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// | change | mode |
 /// | --- | --- |
 /// | a comment, a step of a concurrent index build or drop | SHARE UPDATE EXCLUSIVE |
-/// | a new index, a new foreign key from or to the table, a validation | EXCLUSIVE |
+/// | a new index, a new foreign key from or to the table, a validation, a trigger | EXCLUSIVE |
 /// | any other | ACCESS EXCLUSIVE |
 final class SchemaLocks {
     private SchemaLocks() {}
@@ -32,6 +32,9 @@ final class SchemaLocks {
         for (RelationDefinition relation : base.relations()) {
             TableLockMode mode = modeFor(relation, edited);
             if (mode != null) modes.put(relation.oid(), mode);
+            else if (!base.childrenConcerningWriters(relation.oid())
+                    .equals(edited.childrenConcerningWriters(relation.oid())))
+                modes.put(relation.oid(), TableLockMode.EXCLUSIVE);
         }
         for (TableDefinition table : edited.tables()) {
             for (ForeignKey key : table.foreignKeys()) {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class SqlTransaction {
     public static final class Savepoint {
         private final int writes;
         private final int dependencies;
+        private long rowLocks;
         private final boolean hadTableLocks;
         private final @Nullable SqlCatalog edited;
         private final TemporaryObjects.Savepoint temporary;
@@ -286,6 +288,10 @@ public final class SqlTransaction {
                 || !(committed.entry(table.oid()).orElse(null) instanceof TableDefinition stored))
             return;
         dependencies.add(stored);
+        if (!inBlock || !dependencies.protect(stored, store)) return;
+        // The statement must see what the holder has committed.
+        if (canRestartStatement() && tableLocks.mayRepeatStatement())
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
     }
 
     /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement
@@ -368,8 +374,28 @@ public final class SqlTransaction {
         return dependencies.holdsRowLocks() || schemaChange != null || !checks.written().isEmpty();
     }
 
-    boolean blocksOthers() {
-        return writesOrLocks() || !tableLocks.isEmpty();
+    /// See [KeyMoves#watch]. Above READ COMMITTED the lock of a moved row fails by itself.
+    public Predicate<Bytes> watchMoves(TableDefinition table, List<Bytes> keys) {
+        if (isolation != Isolation.READ_COMMITTED
+                || keys.isEmpty()
+                || !TableVersionRow.existsFor(table)) return _ -> false;
+        return new KeyMoves(this, table.storage().keyspace().name()).watch(keys);
+    }
+
+    /// See [RowStore#locksWithoutRisk].
+    boolean locksWithoutRisk(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        if (!dependencies.holdsRowLocks()) return true;
+        return isolation == Isolation.READ_COMMITTED
+                && store.locks().reserve(keyspace, PartitionedKeys.stored(keyspace, key), mode);
+    }
+
+    /// Takes back the locks that a statement has just got on rows that it does not use.
+    void undoLocks(String keyspace, List<Bytes> keys) {
+        if (optimistic || keys.isEmpty()) return;
+        store.locks()
+                .undo(
+                        keyspace,
+                        keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList());
     }
 
     public KvTransaction store() {
@@ -473,7 +499,9 @@ public final class SqlTransaction {
     /// Sets a savepoint for the user.
     public Savepoint savepoint() {
         if (schemaChange != null) schemaChange.forbidAllLoading();
-        return new Savepoint(this);
+        var savepoint = new Savepoint(this);
+        savepoint.rowLocks = store.locks().mark();
+        return savepoint;
     }
 
     public void rollbackTo(Savepoint savepoint) {
@@ -487,6 +515,8 @@ public final class SqlTransaction {
     /// some are older than the savepoint or still needed.
     public void rollbackToNamed(Savepoint savepoint) {
         rollbackTo(savepoint);
+        if (schemaChange == null) store.locks().undoSince(savepoint.rowLocks);
+        dependencies.releaseUnneeded();
         if (!savepoint.hadTableLocks && schemaChange == null && !dependencies.needTableLocks())
             tableLocks.releaseAll();
     }
@@ -497,6 +527,7 @@ public final class SqlTransaction {
         dependencies.completeTableLocks(committed);
         if (schemaChange == null) {
             commitRows();
+            tableLocks.ended(store);
             database.temporary().commit(committed);
             return;
         }
@@ -506,6 +537,7 @@ public final class SqlTransaction {
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());
         store.commit();
+        tableLocks.ended(store);
         database.endSchemaChange(published);
         database.temporary().commit(published);
     }
@@ -524,6 +556,7 @@ public final class SqlTransaction {
 
     public void rollback() {
         database.temporary().rollback();
+        tableLocks.ended(store);
         store.rollback();
     }
 }

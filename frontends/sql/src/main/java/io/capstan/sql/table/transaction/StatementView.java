@@ -208,6 +208,16 @@ public final class StatementView {
         }
 
         @Override
+        public boolean locksWithoutRisk(Bytes key, RowLock lock) {
+            return rows.locksWithoutRisk(key, lock);
+        }
+
+        @Override
+        public void undoLock(List<Bytes> keys) {
+            rows.undoLock(keys);
+        }
+
+        @Override
         public void requireSameTable() {
             rows.requireSameTable();
         }

@@ -4,6 +4,7 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.Comparator;
@@ -15,9 +16,10 @@ import java.util.function.IntFunction;
 
 /// The table locks that a transaction needs for the tables whose rows it writes or locks.
 ///
-/// Usually it needs none, since its commit [verifies their versions][SchemaChecks]. It locks a
-/// table to wait for a [fence][Fences], to pass one of its own session, or because it changes the
-/// schema.
+/// Its commit [verifies their versions][SchemaChecks], so locks only save it from failing there. A
+/// single statement takes none, since it can be repeated, and a block shares those of its node. It
+/// takes its own to wait for a holder, to pass a [fence][Fences] of its session, or because it
+/// changes the schema.
 final class TableDependencies {
     private final Database database;
     private final SchemaChecks checks;
@@ -50,6 +52,22 @@ final class TableDependencies {
         if (changesSchema || tableLocks.mode(table.oid()) != null) lock(table);
     }
 
+    /// Makes schema changes and LOCK TABLE wait for the transaction. Returns whether it had to wait
+    /// for one of them first.
+    boolean protect(TableDefinition table, KvTransaction store) {
+        if (tableLocks.mode(table.oid()) != null) return false;
+        KvLocks.Sharing sharing = tableLocks.share(table.oid(), neededMode(table.oid()), store);
+        if (sharing != KvLocks.Sharing.HELD_THROUGHOUT) checks.distrust(TableVersionRow.of(table));
+        if (sharing != KvLocks.Sharing.REFUSED) return false;
+        lockTable(table, neededMode(table.oid()));
+        return true;
+    }
+
+    void releaseUnneeded() {
+        tableLocks.unshareUnless(
+                oid -> checks.written().stream().anyMatch(row -> row.tableOid() == oid));
+    }
+
     /// From now on each table is locked at once, because a schema change cannot repeat a statement
     /// that has met a fence in the middle of a load.
     void beginSchemaChange(SqlCatalog committed) {
@@ -58,10 +76,9 @@ final class TableDependencies {
     }
 
     void lockExplicitly(List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
-        TableLocks.Wait wait =
-                holdsRowLocks || changesSchema ? TableLocks.Wait.LONG : TableLocks.Wait.UNLIMITED;
+
         for (RelationDefinition relation : relations)
-            tableLocks.lock(relation, mode, waits ? wait : TableLocks.Wait.NEVER);
+            tableLocks.lock(relation, mode, waits ? kindOfWait() : TableLocks.Wait.NEVER);
     }
 
     boolean needTableLocks() {
@@ -143,8 +160,13 @@ final class TableDependencies {
     }
 
     private void lockTable(TableDefinition table, TableLockMode mode) {
-        TableLocks.Wait wait = holdsRowLocks ? TableLocks.Wait.SHORT : TableLocks.Wait.UNLIMITED;
-        tableLocks.lock(table, mode, changesSchema ? TableLocks.Wait.LONG : wait);
+        tableLocks.lock(table, mode, kindOfWait());
+    }
+
+    private TableLocks.Wait kindOfWait() {
+        return holdsRowLocks || changesSchema
+                ? TableLocks.Wait.ALONE_IF_POSSIBLE
+                : TableLocks.Wait.AT_ONCE;
     }
 
     private void removeStaleFence(TableVersionRow row) {

@@ -3,16 +3,17 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.KvTransaction.LockMode;
+import io.capstan.sql.store.LockOwner;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction of the store that holds a session's table locks. It never commits. One
-/// transaction holds them all, so the store finds deadlocks among table locks.
+/// The transaction of the store that holds a session's table locks. It never commits.
 ///
 /// The store has only shared (S) and exclusive (X) row locks. The eight modes are made of these, on
 /// keys that have no rows:
@@ -21,15 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- | --- | --- | --- |
 /// | ACCESS SHARE | S | | | |
 /// | ROW SHARE | | S | | |
-/// | ROW EXCLUSIVE | | | | S on all |
-/// | SHARE UPDATE EXCLUSIVE | | | X | |
-/// | SHARE | | | S | X on one |
-/// | SHARE ROW EXCLUSIVE | | | X | X on one |
+/// | ROW EXCLUSIVE | | S | | S on all |
+/// | SHARE UPDATE EXCLUSIVE | | S | X | |
+/// | SHARE | | S | S | X on one |
+/// | SHARE ROW EXCLUSIVE | | S | X | X on one |
 /// | EXCLUSIVE | | X | X | X on one |
 /// | ACCESS EXCLUSIVE | X | X | X | X on one |
 ///
 /// ROW EXCLUSIVE and SHARE exclude each other, but neither excludes itself. A single key cannot do
-/// that, so each holder of SHARE takes another of the writers' keys.
+/// that, so each holder of SHARE takes another of the writers' keys. The row lockers' key comes
+/// first, so a schema change that waits holds nothing that a writer may need.
 final class TableLockHolder {
     /// As many transactions can hold SHARE on one table; a further one waits.
     private static final int WRITER_KEYS = 32;
@@ -37,6 +39,17 @@ final class TableLockHolder {
     private static final int READERS = WRITER_KEYS;
     private static final int ROW_LOCKERS = WRITER_KEYS + 1;
     private static final int MAINTENANCE = WRITER_KEYS + 2;
+
+    /// The keys of ROW EXCLUSIVE for one who `writes`, else of ROW SHARE.
+    record UserKeys(String keyspace, int oid, boolean writes) implements KvLocks.SharedKeys {
+        @Override
+        public List<Bytes> keys() {
+            return IntStream.concat(
+                            IntStream.range(0, writes ? WRITER_KEYS : 0), IntStream.of(ROW_LOCKERS))
+                    .mapToObj(number -> StorageKeys.tableLock(oid, number))
+                    .toList();
+        }
+    }
 
     private final Database database;
     private final KvTransaction transaction;
@@ -50,21 +63,24 @@ final class TableLockHolder {
         this.preferredKey = Math.floorMod(spread, WRITER_KEYS);
         this.transaction =
                 database.store().begin(Isolation.READ_COMMITTED, false, null, new Limit());
+        transaction.locks().onlyHold();
     }
 
     /// Goes from the mode `held` to a stronger one, and returns false if it is not available in
-    /// time. A timeout of 0 means without limit.
-    boolean lock(
-            int oid,
-            @Nullable TableLockMode held,
-            TableLockMode mode,
-            boolean wait,
-            long lockTimeoutMillis) {
-        waits = wait;
-        timeoutMillis = lockTimeoutMillis;
+    /// time. Even without `wait`, it outwaits the locks that nodes keep for writers that have
+    /// ended.
+    boolean lock(int oid, @Nullable TableLockMode held, TableLockMode mode, boolean wait) {
+        long lingerMillis = mode.excludesWriters() ? transaction.locks().lingerMillis() : 0;
+        waits = wait || lingerMillis > 0;
+        timeoutMillis = wait ? database.waitLimit().lockTimeoutMillis() : lingerMillis;
+        if (timeoutMillis > 0) timeoutMillis = Math.max(timeoutMillis, lingerMillis);
+        boolean excludesLockers = mode.conflictsWith(TableLockMode.ROW_SHARE);
+        if (mode != TableLockMode.ACCESS_SHARE
+                && !lock(oid, ROW_LOCKERS, excludesLockers ? LockMode.EXCLUSIVE : LockMode.SHARED))
+            return false;
         return switch (mode) {
             case ACCESS_SHARE -> lock(oid, READERS, LockMode.SHARED);
-            case ROW_SHARE -> lock(oid, ROW_LOCKERS, LockMode.SHARED);
+            case ROW_SHARE -> true;
             case ROW_EXCLUSIVE -> lockAllWriterKeys(oid);
             case SHARE_UPDATE_EXCLUSIVE -> lock(oid, MAINTENANCE, LockMode.EXCLUSIVE);
             case SHARE -> lock(oid, MAINTENANCE, LockMode.SHARED) && lockFreeWriterKey(oid);
@@ -74,7 +90,7 @@ final class TableLockHolder {
 
     /// For a holder of SHARE that is about to release it: whether it is the last one.
     boolean isOnlyHolder(int oid) {
-        return lock(oid, TableLockMode.SHARE, TableLockMode.SHARE_ROW_EXCLUSIVE, false, 0);
+        return lock(List.of(StorageKeys.tableLock(oid, MAINTENANCE)), LockMode.EXCLUSIVE, false);
     }
 
     void release() {
@@ -85,18 +101,12 @@ final class TableLockHolder {
         boolean hasWriterKey = held != null && held.excludesWriters();
         return lock(oid, MAINTENANCE, LockMode.EXCLUSIVE)
                 && (hasWriterKey || lock(oid, 0, LockMode.EXCLUSIVE))
-                && (!mode.conflictsWith(TableLockMode.ROW_SHARE)
-                        || lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE))
                 && (!mode.conflictsWith(TableLockMode.ACCESS_SHARE)
                         || lock(oid, READERS, LockMode.EXCLUSIVE));
     }
 
     private boolean lockAllWriterKeys(int oid) {
-        List<Bytes> keys =
-                IntStream.range(0, WRITER_KEYS)
-                        .mapToObj(number -> StorageKeys.tableLock(oid, number))
-                        .toList();
-        return lock(keys, LockMode.SHARED, waits);
+        return lock(new UserKeys(database.keyspace(), oid, true).keys(), LockMode.SHARED, waits);
     }
 
     private boolean lockFreeWriterKey(int oid) {
@@ -126,6 +136,11 @@ final class TableLockHolder {
         @Override
         public void check() {
             database.waitLimit().check();
+        }
+
+        @Override
+        public @Nullable LockOwner owner() {
+            return database.waitLimit().owner();
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.Suspension;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,31 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     }
 
     @Override
+    public boolean locksWithoutRisk(Bytes key, RowLock lock) {
+        prepareToLock();
+        var tried = new RowLock(true, lock.concernsKey(), RowLock.WaitPolicy.NOWAIT);
+        return transaction
+                        .reads()
+                        .get(
+                                keyspace(),
+                                List.of(key),
+                                tried,
+                                _ ->
+                                        Collections.<@Nullable Bytes>singletonList(
+                                                transaction.locksWithoutRisk(
+                                                                keyspace(), key, modeOf(lock))
+                                                        ? Bytes.EMPTY
+                                                        : null))
+                        .getFirst()
+                != null;
+    }
+
+    @Override
+    public void undoLock(List<Bytes> keys) {
+        transaction.undoLocks(keyspace(), keys);
+    }
+
+    @Override
     public void requireSameTable() {
         transaction.requireLockedTablesUnchanged();
     }
@@ -83,6 +109,8 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
                 values.add(
                         transaction.<@Nullable Bytes>lock(
                                 table, store -> store.lockNoWait(keyspace(), key, mode)));
+                if (values.getLast() == null && lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED)
+                    undoLock(List.of(key));
             } catch (KvException failure) {
                 boolean skips = lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED;
                 if (!skips || failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;

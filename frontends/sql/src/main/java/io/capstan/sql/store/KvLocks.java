@@ -1,0 +1,50 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import java.util.List;
+
+/// What a [KvTransaction] can do with locks besides taking them.
+public interface KvLocks {
+    /// Keys without rows that many transactions lock in shared mode. It needs `equals`.
+    interface SharedKeys {
+        String keyspace();
+
+        List<Bytes> keys();
+    }
+
+    /// The result of [#share].
+    enum Sharing {
+        /// Nobody can have had one of the keys exclusively since the transaction began.
+        HELD_THROUGHOUT,
+        /// Also if the store could not be asked.
+        TAKEN,
+        /// Somebody holds or awaits an exclusive lock.
+        REFUSED
+    }
+
+    /// Under READ COMMITTED: whether the key is free. If so, the caller must lock it next, which
+    /// needs no further round trip. It can be suspended.
+    boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode);
+
+    /// Takes back one successful lock of each key. A key stays locked if it is written, or was
+    /// locked more often.
+    void undo(String keyspace, List<Bytes> keys);
+
+    /// Separates the locks so far from later ones. No round trip.
+    long mark();
+
+    /// After a rollback to a savepoint: releases the keys that were first locked after the mark.
+    void undoSince(long mark);
+
+    /// For a transaction that will not commit: its locks outlast time limits and deadlocks.
+    void onlyHold();
+
+    /// Holds shared locks until the transaction ends, together with other transactions of the node,
+    /// so that most calls need no request. No commit verifies them.
+    Sharing share(SharedKeys keys);
+
+    void unshare(SharedKeys keys);
+
+    /// How long such locks can stay after their last transaction has ended.
+    long lingerMillis();
+}

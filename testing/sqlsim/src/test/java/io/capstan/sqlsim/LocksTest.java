@@ -1,0 +1,182 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Who waits for whom, between sessions of different nodes.
+@Tag("slow")
+class LocksTest extends SimulatedSqlCases {
+    private SqlConnection one;
+    private SqlConnection two;
+
+    @BeforeEach
+    void createTables() {
+        one = connect(1);
+        two = connect(2);
+        run(
+                one,
+                "create table t (id int primary key, n int)",
+                "insert into t values (1, 0), (2, 0), (3, 0)",
+                "create table child (id int references t on delete cascade)",
+                "create table log (n int)");
+    }
+
+    @Test
+    void locksSurviveChangesOfLeader() {
+        run(
+                one,
+                "select 1 from pg_advisory_lock(1)",
+                "begin",
+                "lock log",
+                "update t set n = 1 where id = 1");
+        SentStatement update = waiting(two, "update t set n = n + 1 where id = 1 returning n");
+        changeLeaders();
+        SqlConnection three = connect(3);
+        assertThat(answer(three, "select pg_try_advisory_lock(1)")).isEqualTo("[[false]]");
+        run(three, "begin");
+        assertThat(answer(three, "lock log nowait")).isEqualTo("55P03");
+        run(one, "commit");
+        assertThat(answer(update)).isEqualTo("[[2]]");
+    }
+
+    @Test
+    void aLockedParentAndANewChildWaitForEachOther() {
+        run(one, "begin", "select id from t where id = 1 for update");
+        SentStatement insert = waiting(two, "insert into child values (1)");
+        run(one, "delete from t where id = 1", "commit");
+        assertThat(answer(insert)).isEqualTo("23503");
+
+        run(two, "begin", "insert into child values (2)");
+        SentStatement lock = waiting(one, "select n from t where id = 2 for update");
+        run(two, "update t set n = 7 where id = 2", "commit");
+        assertThat(answer(lock)).isEqualTo("[[7]]");
+    }
+
+    @Test
+    void anOldCtidFindsNoChangedRow() {
+        String update =
+                "update t set n = n + 1 where ctid = '"
+                        + answer(one, "select ctid::text from t where id = 1")
+                                .replaceAll("[\\[\\]]", "")
+                        + "'";
+        run(one, "begin");
+        assertThat(answer(one, update)).isEqualTo("1");
+        SentStatement second = waiting(two, update);
+        run(one, "commit");
+        assertThat(answer(second)).isEqualTo("0");
+        assertThat(answer(two, update)).isEqualTo("0");
+    }
+
+    @Test
+    void onlyRowsThatAreReturnedStayLocked() {
+        String free = "select id from t order by id for update skip locked";
+        run(
+                one,
+                "begin",
+                "delete from t where id = 8",
+                "delete from t where id = 3 and n = 9",
+                "update t set n = 1 where id = 2 and n = 9",
+                "savepoint s",
+                "update t set n = 1",
+                "rollback to s",
+                "do $$ declare j int; begin " + free + " into j; end $$",
+                "update t set n = 1 where id = 1 and n = 9");
+        assertThat(answer(two, "insert into t values (8, 0)")).isEqualTo("1");
+        assertThat(run(two, free)).containsExactly(2L, 3L, 8L);
+        run(
+                one,
+                "declare c cursor for select id + n from t order by id for update",
+                "fetch 2 from c",
+                "table log");
+        assertThat(run(two, free)).containsExactly(3L, 8L);
+        run(two, "delete from t where id = 3", "update t set n = 1 where id = 8");
+        assertThat(run(one, "fetch all from c")).containsExactly(9L);
+        run(one, "commit");
+    }
+
+    @Test
+    void aCycleThroughAnyKindsOfLocksHasOneVictim() {
+        List<String> locks =
+                List.of(
+                        "select 1 from pg_advisory_xact_lock(1)",
+                        "update t set n = 1 where id = 1",
+                        "lock log");
+        for (String first : locks)
+            for (String second : locks) {
+                if (first.equals(second)) continue;
+                run(one, "begin", "table child", first);
+                run(two, "begin", "table child", second);
+                SentStatement earlier = waiting(one, second);
+                assertThat(List.of(answer(two, first), answer(earlier)))
+                        .containsOnlyOnce("40P01")
+                        .doesNotContain("waits", "40001");
+                run(one, "rollback");
+                run(two, "rollback");
+            }
+    }
+
+    @Test
+    void aLongWaitIsNoDeadlock() {
+        run(one, "begin", "select 1 from pg_advisory_xact_lock(1)");
+        run(two, "begin", "update t set n = 1");
+        SentStatement lock = waiting(two, "select 1 from pg_advisory_xact_lock(1)");
+        pass(12);
+        run(one, "commit");
+        assertThat(answer(lock)).isEqualTo("[[1]]");
+    }
+
+    @Test
+    void aSchemaChangeWaitsForOpenWritersAndLaterOnesWaitForIt() {
+        SqlConnection three = connect(3);
+        run(one, "begin", "insert into log values (1)");
+        SentStatement alter = waiting(two, "alter table log add x int default 5");
+        run(three, "begin", "update t set n = 1");
+        SentStatement later = waiting(three, "insert into log values (3) returning *");
+        run(one, "insert into log values (2)", "create index on log (n)", "commit");
+        assertThat(answer(alter)).isEqualTo("0");
+        assertThat(answer(later)).isEqualTo("[[3, 5]]");
+        assertThat(run(three, "commit", "select count(*) from log")).containsExactly(3L);
+    }
+
+    private SentStatement waiting(SqlConnection connection, String sql) {
+        var sent = new SentStatement(connection, sql);
+        pass(1);
+        assertThat(sent.answer()).as(sql).isEqualTo("waits");
+        return sent;
+    }
+
+    private String answer(SqlConnection connection, String sql) {
+        return answer(new SentStatement(connection, sql));
+    }
+
+    private String answer(SentStatement sent) {
+        world.runUntil(sent::isAnswered, 3 * SECOND_NANOS);
+        return sent.answer();
+    }
+
+    private void changeLeaders() {
+        var client = one.process().client();
+        var table = on(one.process(), () -> client.table("sql.capstan").id());
+        for (ShardDescriptor shard : on(one.process(), client::shards)) {
+            if (!shard.table().equals(table)) continue;
+            for (Member member : shard.members()) {
+                var _ =
+                        client.submit(
+                                table,
+                                shard.shard(),
+                                Consistency.LINEARIZABLE,
+                                new AdminOperation.TransferLeadership(member.replica()));
+                pass(1);
+            }
+        }
+    }
+}
