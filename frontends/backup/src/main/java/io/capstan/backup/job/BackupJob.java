@@ -140,7 +140,9 @@ public final class BackupJob {
                 progress.notice(
                         table.name()
                                 + " is taken as it is now: "
-                                + table.policy().replication()
+                                + (table.policy().has(Trait.IN_MEMORY)
+                                        ? "memory"
+                                        : table.policy().replication())
                                 + " tables keep no old versions");
         }
     }

@@ -64,6 +64,7 @@ public final class Keyspace {
     private final Batcher renewals = new Batcher(this, Step.BATCH);
 
     private final LeaderCheck leaderCheck = new LeaderCheck(this);
+    private final FirstEpoch firstEpoch;
     private @Nullable TableId table;
     private @Nullable ShardDescriptor shard;
     private long seenRevision;
@@ -74,6 +75,7 @@ public final class Keyspace {
 
     public Keyspace(GatewayNode node) {
         this.node = node;
+        firstEpoch = new FirstEpoch(node);
     }
 
     public void start() {
@@ -288,6 +290,22 @@ public final class Keyspace {
             node.loop().execute(() -> then.accept(Answer.failed(EtcdError.NO_LEADER.status())));
             return;
         }
+        if (operation instanceof Command && firstEpoch.isUnchecked(asked)) {
+            firstEpoch.ensure(
+                    asked,
+                    () -> send(cluster, asked, level, operation, then),
+                    failure -> then.accept(Answer.failed(statusOf(failure))));
+        } else {
+            send(cluster, asked, level, operation, then);
+        }
+    }
+
+    private void send(
+            Cluster cluster,
+            TableId asked,
+            List<Consistency> level,
+            Operation operation,
+            Consumer<Answer> then) {
         cluster.submit(
                 new ClientRequest(
                         asked, ShardId.NONE, level, operation, TraceContext.NONE, DEADLINE),

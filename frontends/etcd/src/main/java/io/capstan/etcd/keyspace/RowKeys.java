@@ -23,7 +23,7 @@ public final class RowKeys {
     static final Bytes PREFIX = Bytes.utf8("etcd-v3/");
     public static final KeyRange ALL = withPrefix(PREFIX);
 
-    static final Bytes STATE = of('s', Bytes.EMPTY);
+    public static final Bytes STATE = of('s', Bytes.EMPTY);
     static final Bytes WORK = Deadline.key(PREFIX, Bytes.utf8("w"));
     static final Bytes RELEASE = Deadline.key(PREFIX, Bytes.utf8("r"));
     static final Bytes EXPIRIES = Deadline.key(PREFIX, Bytes.utf8("l"));

@@ -112,10 +112,12 @@ record DynamoTable(Cluster cluster, String name, boolean hasLog) implements Appl
 
     @Override
     public List<String> readWorkload() {
-        return Stream.of(
-                        CONSISTENT,
-                        ",'IndexName':'byLength'" + CONSISTENT,
-                        ",'IndexName':'byGroup'")
+        Json table = send("DescribeTable", "'TableName':'items'").body();
+        Stream<String> indexes =
+                Stream.of("LocalSecondaryIndexes", "GlobalSecondaryIndexes")
+                        .flatMap(member -> Reply.elements(table, "Table", member).stream())
+                        .map(index -> ",'IndexName':'" + Reply.text(index, "IndexName") + "'");
+        return Stream.concat(Stream.of(CONSISTENT), indexes)
                 .flatMap(source -> scan("'TableName':'items'" + source).stream())
                 .map(Reply::print)
                 .toList();

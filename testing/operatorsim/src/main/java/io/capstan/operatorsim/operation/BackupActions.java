@@ -183,6 +183,21 @@ public final class BackupActions {
                 true);
     }
 
+    /// Takes a backup. Running the result restores all its tables.
+    Runnable saveForRecovery() {
+        Backup backup = save();
+        return () -> {
+            restore(withoutUsers(backup), true);
+            resumeFrom(backup, "after a recovery and a restore");
+        };
+    }
+
+    private static List<SavedTable> withoutUsers(Backup saved) {
+        return saved.manifest().tables().stream()
+                .filter(table -> !table.name().equals(SavedUsers.TABLE.name()))
+                .toList();
+    }
+
     void forgetBackups() {
         restorable.clear();
     }
@@ -260,11 +275,7 @@ public final class BackupActions {
         replaceCluster();
         restoreSettings(backup);
         if (subject.kind.promise() != Kind.Promise.NONE) subject.perhapsCrashWithin(2_000);
-        restore(
-                backup.manifest().tables().stream()
-                        .filter(table -> !table.name().equals(SavedUsers.TABLE.name()))
-                        .toList(),
-                false);
+        restore(withoutUsers(backup), false);
         threads.eventually(
                 ViolationCollector.LOST_WRITE,
                 "comparing the clusters",

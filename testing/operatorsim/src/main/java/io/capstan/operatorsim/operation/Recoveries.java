@@ -49,7 +49,8 @@ public final class Recoveries {
         clients = subject.clients;
     }
 
-    /// Returns false if no minority of the nodes has a replica of every shard.
+    /// Returns false if the seed wants a minority of the nodes with a replica of every shard, and
+    /// there is none.
     public boolean recover(Runnable beginJob) {
         cluster.set("balancing=off");
         subject.awaitJobs();
@@ -63,19 +64,22 @@ public final class Recoveries {
     private void recoverFrom(List<SimNode> survivors, Runnable beginJob) {
         int places = cluster.machines.all().size();
         clients.audit("before a recovery");
+        Runnable restore = backups.saveForRecovery();
         long safeMillis = threads.nowMillis();
         threads.sleep(SPREAD_MILLIS);
         beginJob.run();
         loseAllBut(survivors);
         Runnable sessionCheck = subject.application.saveSession();
         PlanSummary plan = rewrite(survivors);
-        boolean losesAll =
-                plan.tables().stream()
-                        .anyMatch(its ->
-                                subject.application.uses(its.name()) && !its.empty().isEmpty());
-        clients.rewind(losesAll ? 0 : safeMillis, threads.nowMillis());
+
         backups.forgetBackups();
         growAgain(places, plan);
+        if (plan.tables().stream().anyMatch(table -> !table.empty().isEmpty())) {
+            threads.attempt(clients::insert);
+            restore.run();
+            return;
+        }
+        clients.rewind(safeMillis, threads.nowMillis());
 
         threads.retry("the repair after a recovery", subject.application::repairAfterRecovery);
         clients.writeThroughEachNode();
@@ -84,12 +88,14 @@ public final class Recoveries {
     }
 
     private Optional<List<SimNode>> chooseSurvivors(Catalog catalog) {
+        boolean mayLoseShards = !subject.isTour && subject.random.chance(0.25);
         List<List<SimNode>> choices = new ArrayList<>();
         for (SimNode one : cluster.machines.all())
             for (SimNode other : cluster.machines.all()) {
                 List<NodeId> ids = List.of(one.id(), other.id());
                 if (catalog.shards().stream()
-                                .allMatch(shard -> ids.stream().anyMatch(shard::holdsRowsOn))
+                                .allMatch(shard ->
+                                        mayLoseShards || ids.stream().anyMatch(shard::holdsRowsOn))
                         && !catalog.shard(ShardId.SYSTEM).orElseThrow().hasMajority(ids::contains))
                     choices.add(Stream.of(one, other).distinct().toList());
             }
