@@ -154,7 +154,8 @@ final class HostWiring {
                         storage.versionGc,
                         expiry,
                         inputs,
-                        frameSender);
+                        frameSender,
+                        base.ports.programs().limits().turnBytes());
         OutboxExecutor outboxes =
                 new OutboxExecutor(
                         storage.log,

@@ -4,6 +4,7 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.ReplicaRequests;
+import io.capstan.node.replica.DueReads;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -23,6 +24,7 @@ final class StateApplier implements HostPart {
     private final RequestExpiry expiry;
     private final HostInputs inputs;
     private final FrameSender sender;
+    private final DueReads reads;
     private final TouchedReplicas touched = new TouchedReplicas();
 
     StateApplier(
@@ -34,7 +36,8 @@ final class StateApplier implements HostPart {
             VersionGc versionGc,
             RequestExpiry expiry,
             HostInputs inputs,
-            FrameSender sender) {
+            FrameSender sender,
+            long turnBytes) {
         this.store = store;
         this.log = log;
         this.replicas = replicas;
@@ -44,6 +47,7 @@ final class StateApplier implements HostPart {
         this.expiry = expiry;
         this.inputs = inputs;
         this.sender = sender;
+        reads = new DueReads(turnBytes, requests);
     }
 
     void stepped(ReplicaSlot<?> replica) {
@@ -55,8 +59,9 @@ final class StateApplier implements HostPart {
         long nanos = now.monotonicNanos();
         acknowledgeBeforeApplying(now);
         store.apply(nanos, requests, events, touched);
+        reads.answerPostponed(touched);
         for (ReplicaSlot<?> replica : touched) {
-            replica.answerDueReads(requests);
+            reads.answer(replica);
             requests.feeds().touched(replica);
             if (replica.takeChangedFlag()) versionGc.changed(replica, nanos);
             Throwable failure = replica.failure();
@@ -78,7 +83,7 @@ final class StateApplier implements HostPart {
 
     @Override
     public boolean hasWork() {
-        return store.hasWork();
+        return store.hasWork() || reads.hasWork();
     }
 
     @Override

@@ -112,6 +112,9 @@ public final class ReplicaSlot<M extends Message> {
     private boolean replacingState;
     private boolean changed;
 
+    /// Of all rows that it has read for requests and for its protocol.
+    private long readBytes;
+
     /// Belongs to [TouchedReplicas].
     boolean isTouched;
 
@@ -261,9 +264,10 @@ public final class ReplicaSlot<M extends Message> {
         int done = 0;
         List<CommandResult> results = new ArrayList<>();
         for (Step step = nextStep(); step != null; step = nextStep()) {
+            long bytesBefore = store.pendingBytes() + readBytes;
             // The answers of replicas that may lie are compared, so they must come from one state.
-            if (!queries.isEmpty() && policy.has(Trait.BYZANTINE)) answerDueQueries(outcomes);
-            long bytesBefore = store.pendingBytes();
+            if (!queries.isEmpty() && policy.has(Trait.BYZANTINE))
+                answerDueQueries(Long.MAX_VALUE, outcomes);
             Outcome outcome;
             try {
                 outcome = apply(step, listener);
@@ -271,12 +275,12 @@ public final class ReplicaSlot<M extends Message> {
                 failure = e;
                 return done;
             }
-            turn.addEntry(Math.max(0, store.pendingBytes() - bytesBefore));
             listener.stepApplied(this, step, outcome);
             if (outcome != null && step instanceof Step.Apply apply) {
                 results.add(new CommandResult(apply.command(), outcome));
                 commandApplied(apply, outcome, outcomes);
             }
+            turn.addEntry(Math.max(0, store.pendingBytes() + readBytes - bytesBefore));
             changed = true;
             if (++done >= limit || turn.isTurnFull()) break;
         }
@@ -402,6 +406,7 @@ public final class ReplicaSlot<M extends Message> {
     /// Sends every origin of the request its outcome, now or [later][DelayedAnswers]; there may be
     /// none.
     public void answer(RequestId id, Outcome unmarked, OutcomeReceiver outcomes) {
+        readBytes += DueReads.bytesOf(unmarked);
         Outcome outcome =
                 policy.has(Trait.LOSSY_FAILOVER)
                         ? EpochPositions.mark(unmarked, store.appliedTerm(), store.appliedIndex())
@@ -433,33 +438,44 @@ public final class ReplicaSlot<M extends Message> {
         rowReads.add(new PendingRowRead(ticket, rows.notBefore(), rows));
     }
 
-    /// Answers the queries whose position is applied.
-    public void answerDueReads(OutcomeReceiver outcomes) {
-        long applied = store.appliedIndex();
-        if (!rowReads.isEmpty()) answerRowReads(applied);
+    /// Answers the queries whose position is applied, until it has read `maxBytes`. Returns the
+    /// bytes that it has read.
+    long answerDueReads(long maxBytes, OutcomeReceiver outcomes) {
+        long before = readBytes;
+        if (!rowReads.isEmpty()) answerRowReads(before + maxBytes);
         try {
             participant().stateChanged();
         } catch (Invariant.Violation | MalformedDataException e) {
             failure = e;
         }
         delayedAnswers().repeatDueReads(outcomes);
-        if (!queries.isEmpty()) answerDueQueries(outcomes);
+        if (!queries.isEmpty()) answerDueQueries(before + maxBytes, outcomes);
+        return readBytes - before;
     }
 
-    private void answerDueQueries(OutcomeReceiver outcomes) {
+    boolean hasDueReads() {
+        long applied = store.appliedIndex();
+        return rowReads.stream().anyMatch(read -> read.notBefore() <= applied)
+                || queries.stream().anyMatch(query -> query.notBefore().index() <= applied);
+    }
+
+    private void answerDueQueries(long untilBytes, OutcomeReceiver outcomes) {
         long applied = store.appliedIndex();
         queries.removeIf(serve -> {
-            if (serve.notBefore().index() > applied) return false;
+            if (serve.notBefore().index() > applied || readBytes >= untilBytes) return false;
             answerQuery(serve.id(), serve.evidence(), outcomes);
             return true;
         });
     }
 
-    private void answerRowReads(long applied) {
+    private void answerRowReads(long untilBytes) {
+        long applied = store.appliedIndex();
         rowReads.removeIf(wanted -> {
-            if (wanted.notBefore() > applied) return false;
+            if (wanted.notBefore() > applied || readBytes >= untilBytes) return false;
             try {
-                actor.offer(new ActorInput.FetchCompleted<>(wanted.ticket(), rows(wanted.rows())));
+                FetchResult found = rows(wanted.rows());
+                readBytes += DueReads.bytesOf(found);
+                actor.offer(new ActorInput.FetchCompleted<>(wanted.ticket(), found));
             } catch (MalformedDataException e) {
                 failure = e;
             }

@@ -61,6 +61,8 @@ public final class TestNode implements HostObserver {
 
     public final List<String> answeredRequests = new ArrayList<>();
 
+    public int mostAnswersInTurn;
+
     /// Inputs delivered to actors so far.
     public long steps;
 
@@ -252,7 +254,11 @@ public final class TestNode implements HostObserver {
 
     void run() {
         if (host == null) return;
-        while (host.hasWork() || host.nextTimerNanos() <= cluster.monotonicNanos()) host.turn();
+        while (host.hasWork() || host.nextTimerNanos() <= cluster.monotonicNanos()) {
+            int before = answeredRequests.size();
+            host.turn();
+            mostAnswersInTurn = Math.max(mostAnswersInTurn, answeredRequests.size() - before);
+        }
         if (syncing)
             for (MemoryDisk.PendingSync sync : disk.takeSyncs())
                 cluster.laterIfUp(

@@ -75,6 +75,9 @@ final class PendingRead {
     /// The summaries show that this replica holds what the session has seen.
     boolean sessionStateFound;
 
+    /// Of the long pages among its answers.
+    long heldBytes;
+
     long speculateAtNanos;
     boolean widened;
 

@@ -9,6 +9,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.SeenRows;
+import io.capstan.core.version.VersionedRow;
 import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.ReplicaFrontier;
@@ -41,6 +42,12 @@ import java.util.Set;
 public final class ReadCoordinator {
     private static final int REGISTERS_PER_PAGE = 64;
 
+    /// With so many bytes of rows waiting for slow replicas, further long reads are refused.
+    private static final long MAX_HELD_BYTES = 32 << 20;
+
+    /// A shorter page is not counted.
+    private static final int FREE_PAGE_BYTES = 4 << 10;
+
     private final QuorumState state;
     private final MutationLog log;
     private final ClosedTimestamps closedTimestamps;
@@ -54,6 +61,7 @@ public final class ReadCoordinator {
     private final LatencyEstimate latency = new LatencyEstimate();
     private final Map<Long, PendingRead> byCorrelationId = new LinkedHashMap<>();
     private final Set<PendingRead> pendingReads = new LinkedHashSet<>();
+    private long heldBytes;
 
     public ReadCoordinator(
             QuorumState state,
@@ -178,6 +186,19 @@ public final class ReadCoordinator {
     void ownRowsRead(PendingRead reading, ReadPage page, ReplicaFrontier proven) {
         if (!pendingReads.contains(reading)) return;
         addAnswer(reading, state.self, new PendingRead.MemberAnswer(page.digest(), page), proven);
+        holdOrRefuse(reading, page);
+    }
+
+    private void holdOrRefuse(PendingRead reading, ReadPage page) {
+        long bytes = 0;
+        for (VersionedRow row : page.rows()) bytes += row.weight();
+        if (bytes < FREE_PAGE_BYTES || !pendingReads.contains(reading)) return;
+        reading.heldBytes += bytes;
+        heldBytes += bytes;
+        if (heldBytes - reading.heldBytes < MAX_HELD_BYTES) return;
+        pendingReads.remove(reading);
+        forget(reading);
+        state.out.reply(reading.request.id(), refusals.tooManyLongReads());
     }
 
     /// Reads this replica's own rows once enough others have answered. Only then it is known which
@@ -215,6 +236,7 @@ public final class ReadCoordinator {
                 member,
                 new PendingRead.MemberAnswer(page.digest(), page),
                 rows.frontier());
+        holdOrRefuse(reading, page);
     }
 
     public void digestReceived(ReplicaId member, QuorumMessage.Digest digest) {
@@ -450,6 +472,8 @@ public final class ReadCoordinator {
     }
 
     private void forget(PendingRead reading) {
+        heldBytes -= reading.heldBytes;
+        reading.heldBytes = 0;
         reading.correlationIds.forEach(byCorrelationId::remove);
         repair.forget(reading);
     }

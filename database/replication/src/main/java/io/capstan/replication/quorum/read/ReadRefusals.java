@@ -4,6 +4,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RetryAfter;
 import io.capstan.replication.quorum.state.QuorumMark;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import java.util.Optional;
 /// Decides whether to refuse a read before it begins, and explains a read that failed after every
 /// replica was asked.
 final class ReadRefusals {
+    private static final long RETRY_AFTER_MILLIS = 50;
+
     private final QuorumState state;
 
     ReadRefusals(QuorumState state) {
@@ -62,6 +65,14 @@ final class ReadRefusals {
 
     private static Optional<Outcome.Refused> refused(ErrorCode code, String text) {
         return Optional.of(new Outcome.Refused(code, text));
+    }
+
+    Outcome.Refused tooManyLongReads() {
+        return RetryAfter.addTo(
+                new Outcome.Refused(
+                        ErrorCode.OVERLOADED,
+                        "too many long reads wait at " + state.node + " for other replicas"),
+                RETRY_AFTER_MILLIS);
     }
 
     /// No replica holds what the session has seen.

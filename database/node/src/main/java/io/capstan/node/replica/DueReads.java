@@ -1,0 +1,74 @@
+package io.capstan.node.replica;
+
+import io.capstan.core.log.FetchResult;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.version.VersionedRow;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+
+/// Limits the bytes of rows that the replicas read in one turn. Answers stay on the heap until the
+/// turn ends, so a thousand short requests for long values could otherwise fill it.
+///
+/// No read is refused: the rest waits for the next turns, in which the replicas alternate.
+public final class DueReads {
+    private final long limitBytes;
+    private final ReplicaSlot.OutcomeReceiver outcomes;
+    private final SequencedSet<ReplicaSlot<?>> postponed = new LinkedHashSet<>();
+    private long leftBytes;
+
+    public DueReads(long limitBytes, ReplicaSlot.OutcomeReceiver outcomes) {
+        this.limitBytes = limitBytes;
+        this.outcomes = outcomes;
+    }
+
+    /// Begins a turn with the reads that earlier ones have left.
+    public void answerPostponed(TouchedReplicas touched) {
+        leftBytes = limitBytes;
+        for (int left = postponed.size(); left > 0 && leftBytes > 0; left--) {
+            ReplicaSlot<?> slot = postponed.removeFirst();
+            if (!slot.hasDueReads()) continue;
+            answer(slot);
+            touched.add(slot);
+        }
+    }
+
+    public void answer(ReplicaSlot<?> slot) {
+        leftBytes -= slot.answerDueReads(leftBytes, outcomes);
+        if (leftBytes <= 0 && slot.hasDueReads()) postponed.add(slot);
+    }
+
+    public boolean hasWork() {
+        return !postponed.isEmpty();
+    }
+
+    static long bytesOf(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Done done)) return 0;
+        List<Row> rows =
+                switch (done.result()) {
+                    case Result.Rows found -> found.rows();
+                    case Result.ConditionFailed failed -> failed.actual();
+                    case TransactionResult.RowsRead found -> found.rows();
+                    case TransactionResult.PartRead found -> found.rows();
+                    default -> List.of();
+                };
+        long bytes = 0;
+        for (Row row : rows) bytes += row.key().length() + row.value().length();
+        return bytes;
+    }
+
+    static long bytesOf(FetchResult result) {
+        List<VersionedRow> rows =
+                switch (result) {
+                    case FetchResult.Rows found -> found.rows();
+                    case FetchResult.LiveRows found -> found.rows();
+                    default -> List.of();
+                };
+        long bytes = 0;
+        for (VersionedRow row : rows) bytes += row.weight();
+        return bytes;
+    }
+}
