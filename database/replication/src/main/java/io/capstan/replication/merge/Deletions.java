@@ -1,27 +1,27 @@
 package io.capstan.replication.merge;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.CellRows;
 import io.capstan.core.cell.Cells;
+import io.capstan.core.cell.RecordedWrites;
 import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
 
 /// Recognizes the deletions that travel as values, so that a full disk takes them too: those of
-/// cells, and of whole CRDTs.
+/// cells, their [RecordedWrites], and those of whole CRDTs.
 final class Deletions {
     private Deletions() {}
 
     static boolean areAllOf(Command command, ConflictRule rule) {
         try {
             if (command instanceof Command.Merge merge)
-                return rule == ConflictRule.CELLS
-                        && !merge.rows().isEmpty()
-                        && merge.rows().stream()
-                                .map(CellRows::cellsOf)
-                                .allMatch(Deletions::hasNoValue);
+                return !merge.rows().isEmpty()
+                        && merge.rows().stream().allMatch(row -> deletes(row, rule));
             return !command.writes().isEmpty()
                     && command.writes().stream().allMatch(write -> deletes(write, rule));
         } catch (MalformedDataException | IllegalArgumentException _) {
@@ -29,8 +29,28 @@ final class Deletions {
         }
     }
 
+    static boolean areRecordedIn(Bytes value) {
+        try {
+            return RecordedWrites.decode(value).parts().stream()
+                    .flatMap(part -> part.rows().stream())
+                    .allMatch(put -> deletes(put, ConflictRule.CELLS));
+        } catch (MalformedDataException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    private static boolean deletes(VersionedRow row, ConflictRule rule) {
+        if (rule == ConflictRule.CELLS) return hasNoValue(CellRows.cellsOf(row));
+        return rule == ConflictRule.LWW
+                && row.versions().stream()
+                        .flatMap(version -> version.value().stream())
+                        .allMatch(Deletions::areRecordedIn);
+    }
+
     private static boolean deletes(Mutation write, ConflictRule rule) {
         if (rule == ConflictRule.CRDT) return CrdtWrite.deletesKey(write);
+        if (rule == ConflictRule.LWW)
+            return write instanceof Mutation.Put put && areRecordedIn(put.value());
         return rule == ConflictRule.CELLS
                 && write instanceof Mutation.Put put
                 && hasNoValue(Cells.decodeUntrusted(put.value()));

@@ -234,6 +234,12 @@ public abstract class ReplicaState<M extends Message> {
                 || (diskLevel.takesDeletions() && Deletions.areAllOf(command, policy.conflict()));
     }
 
+    /// The same for the next value of a register; empty for its deletion.
+    public boolean hasRoomForValue(Optional<Bytes> value) {
+        return !diskLevel.isFull()
+                || (diskLevel.takesDeletions() && value.map(Deletions::areRecordedIn).orElse(true));
+    }
+
     public void pressureChanged(ResourcePressure pressure) {
         if (pressure.resource() != ResourcePressure.Resource.DISK) return;
         diskStalled = pressure.level() == ResourcePressure.Level.STALLED;

@@ -5,13 +5,12 @@ import io.capstan.core.cell.Cell;
 import io.capstan.core.cell.CellKeys;
 import io.capstan.core.cell.Cells;
 import io.capstan.core.cell.Increments;
+import io.capstan.core.cell.RecordedWrites;
 import io.capstan.core.cell.RowRoom;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.wire.WireReader;
-import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Encoded cells for rows of one partition, as many as one request takes. Writing them again
 /// changes nothing, unless they are increments.
 record RowWrite(String table, Role role, List<Mutation.Put> rows) {
-    private static final int FORMAT = 1;
-
     /// The ordinals are stored.
     enum Role {
         ROWS,
@@ -120,37 +117,31 @@ record RowWrite(String table, Role role, List<Mutation.Put> rows) {
     @SuppressWarnings("EnumOrdinal") // golden bytes keep the order
     record Stored(long time, List<RowWrite> writes) {
         Bytes encode() {
-            WireWriter out = new WireWriter().u8(FORMAT).i64(time).varint(writes.size());
-            for (RowWrite write : writes) {
-                out.text(write.table).u8(write.role.ordinal()).varint(write.rows.size());
-                for (Mutation.Put row : write.rows) out.bytes(row.key()).bytes(row.value());
-            }
-            return out.take();
+            return new RecordedWrites(
+                            time,
+                            writes.stream()
+                                    .map(write ->
+                                            new RecordedWrites.Part(
+                                                    write.table, write.role.ordinal(), write.rows))
+                                    .toList())
+                    .encode();
         }
 
         /// Null for bytes that somebody else has put into the table.
         static @Nullable Stored decode(Bytes encoded) {
             try {
-                WireReader in = new WireReader(encoded);
-                if (in.u8() != FORMAT) return null;
-                long time = in.i64();
-                List<RowWrite> writes = new ArrayList<>();
-                for (int i = in.count(); i > 0; i--) writes.add(read(in));
-                in.requireEnd();
-                return new Stored(time, writes);
+                RecordedWrites record = RecordedWrites.decode(encoded);
+                return new Stored(
+                        record.time(), record.parts().stream().map(Stored::writeOf).toList());
             } catch (MalformedDataException _) {
                 return null;
             }
         }
 
-        private static RowWrite read(WireReader in) {
-            String table = in.text();
-            int role = in.u8();
-            List<Mutation.Put> rows = new ArrayList<>();
-            for (int i = in.count(); i > 0; i--) rows.add(new Mutation.Put(in.bytes(), in.bytes()));
-            if (role > Role.INDEX_ENTRIES.ordinal() || rows.isEmpty())
+        private static RowWrite writeOf(RecordedWrites.Part part) {
+            if (part.role() > Role.INDEX_ENTRIES.ordinal())
                 throw new MalformedDataException("not a stored write");
-            return new RowWrite(table, Role.values()[role], rows);
+            return new RowWrite(part.table(), Role.values()[part.role()], part.rows());
         }
     }
 }

@@ -228,8 +228,7 @@ public final class Proposer {
 
     /// Proposes this version, with a new mutation number and the current ballot.
     private void propose(RegisterOperation operation, ProposedValue draft) {
-        boolean deletes = draft.value().isEmpty() && state.diskLevel.takesDeletions();
-        boolean hasRoom = deletes || !state.diskLevel.isFull();
+        boolean hasRoom = state.hasRoomForValue(draft.value());
         if (!hasRoom || !promises.allows(operation.key, operation.ballot)) {
             registers.retry(operation, promises.promised(operation.key));
             return;
