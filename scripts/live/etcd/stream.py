@@ -133,9 +133,8 @@ def txn_request(depth=0):
 
 
 class Watch:
-    def __init__(self):
-        self.request = sometimes(keys(), start_revision=(0.6, max(0, some_revision())), prev_kv=(0.5, True), watch_id=(0.2, 7),
-                                 filters=(0.2, [draw.choice(["NOPUT", "NODELETE"])]))
+    def __init__(self, request):
+        self.request, self.first_event = request, None
         self.connections = [http.client.HTTPConnection("127.0.0.1", port, timeout=30) for port in ports]
         for connection in self.connections:
             connection.request("POST", "/v3/watch", json.dumps({"create_request": self.request}))
@@ -165,6 +164,13 @@ class Watch:
                 arrived = json.loads(response.readline())["result"]["events"]
                 assert not events or events[-1]["kv"]["mod_revision"] != arrived[0]["kv"]["mod_revision"], "a revision was cut"
                 events += arrived
+        self.first_event = self.first_event or answers[0][0]
+        # Debian's etcd 3.4.23 loses the deletions of the compacted revision once its compaction has run, although it accepts a
+        # watch from there: https://github.com/etcd-io/etcd/issues/18089. Only these may be missing, and only there.
+        lost = [each for each in answers[0]
+                if each.get("type") == "DELETE" and int(each["kv"]["mod_revision"]) == compacted and each not in answers[1]]
+        seen["deletions that the reference lost"] += len(lost)
+        answers[0] = [each for each in answers[0] if each not in lost]
         for pair in zip(*answers):
             same(self.request, pair)
         seen["events"] += same(self.request, [len(each) for each in answers])
@@ -178,7 +184,8 @@ def open_watch():
     if len(watches) == 4:
         watches[0].compare_events()
         watches.pop(0).close()
-    Watch()
+    Watch(sometimes(keys(), start_revision=(0.6, max(0, some_revision())), prev_kv=(0.5, True), watch_id=(0.2, 7),
+                    filters=(0.2, [draw.choice(["NOPUT", "NODELETE"])])))
 
 
 def compact():
@@ -188,6 +195,18 @@ def compact():
     wanted = some_revision()
     if "error" not in call("kv/compaction", {"revision": wanted}):
         compacted = wanted
+
+
+def watch_from_a_compacted_deletion():
+    """The reference cannot vouch for this event, so it is expected here."""
+    global compacted
+    marker = {"key": text(KEYS[0])}
+    for path in ("put", "deleterange", "put"):
+        call("kv/" + path, marker)
+    compacted = revision - 1
+    call("kv/compaction", {"revision": compacted, "physical": True})
+    first = Watch({**marker, "start_revision": compacted}).first_event
+    assert first == {"type": "DELETE", "kv": {**marker, "mod_revision": str(compacted)}}, first
 
 
 def elect():
@@ -211,6 +230,7 @@ OPERATIONS = [(280, lambda: call("kv/put", put_request())), (250, lambda: call("
               (10, lambda: call("lease/revoke", {"ID": lease()})), (10, lambda: call("lease/keepalive", {"ID": lease()})),
               (20, lambda: call("lease/timetolive", {"ID": lease(), "keys": chance(0.7)})), (5, lambda: call("lease/leases", {})),
               (8, open_watch), (5, compact), (8, elect)]
+watch_from_a_compacted_deletion()
 for operation in draw.choices([each for _, each in OPERATIONS], [weight for weight, _ in OPERATIONS], k=int(sys.argv[4])):
     operation()
 for each in watches:
