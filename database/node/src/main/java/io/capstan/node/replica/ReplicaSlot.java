@@ -278,6 +278,8 @@ public final class ReplicaSlot<M extends Message> {
             listener.stepApplied(this, step, outcome);
             if (outcome != null && step instanceof Step.Apply apply) {
                 results.add(new CommandResult(apply.command(), outcome));
+                // A failed condition has its row, also where no request waits for it.
+                readBytes += DueReads.bytesOf(outcome);
                 commandApplied(apply, outcome, outcomes);
             }
             turn.addEntry(Math.max(0, store.pendingBytes() + readBytes - bytesBefore));

@@ -72,4 +72,16 @@ final class LongReadsTest {
         world.run(Duration.ofSeconds(15));
         assertThat(client.get(node, table, "k", Consistency.EVENTUAL)).hasSize(1_000_000);
     }
+
+    @Test
+    void aReplicaCatchesUpOnFailedConditionsInSeveralTurns() {
+        TableId table = tableWithLongValue("raft");
+        world.kill("n3");
+        world.run(Duration.ofSeconds(5));
+        for (int entry = 0; entry < 20; entry++)
+            client.compareAndSet(node, table, "k", "other", "new");
+        TestNode late = world.start("n3");
+        world.run(Duration.ofSeconds(5));
+        assertThat(late.host().appliedPeaks().turnBytes()).isBetween(8L << 20, 10L << 20);
+    }
 }
