@@ -47,7 +47,7 @@ public sealed interface Expiry {
 
     /// The expiry that the row has, for a put that keeps it.
     static Expiry of(Row row) {
-        return row.expires() ? new At(row.expiry()) : NONE;
+        return row.hasOwnExpiry() ? new At(row.expiry()) : NONE;
     }
 
     /// The expiry time of a value written at `stamp`; [HybridTime#ZERO] for none.

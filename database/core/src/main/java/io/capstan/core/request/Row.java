@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.time.HybridTime;
 import java.time.Instant;
 import java.util.Locale;
@@ -26,13 +27,17 @@ public record Row(Bytes key, Bytes value, HybridTime version, Bytes context, Hyb
     }
 
     public boolean expires() {
+        return hasOwnExpiry() && !expiry.equals(HybridTime.MAX);
+    }
+
+    /// Also true if that is "never".
+    @Internal
+    public boolean hasOwnExpiry() {
         return expiry.isAfter(HybridTime.ZERO);
     }
 
     public Optional<Instant> expiresAt() {
-        return expires() && !expiry.equals(HybridTime.MAX)
-                ? Optional.of(Instant.ofEpochMilli(expiry.millis()))
-                : Optional.empty();
+        return expires() ? Optional.of(Instant.ofEpochMilli(expiry.millis())) : Optional.empty();
     }
 
     public boolean isExpiredAt(HybridTime time) {
@@ -53,7 +58,7 @@ public record Row(Bytes key, Bytes value, HybridTime version, Bytes context, Hyb
                         value,
                         version,
                         context)
-                + (expires() ? ", expiry=" + expiry : "")
+                + (hasOwnExpiry() ? ", expiry=" + expiry : "")
                 + "]";
     }
 }

@@ -13,7 +13,7 @@ public final class RowExpiries {
     private RowExpiries() {}
 
     public static boolean occurIn(Result result) {
-        for (Row row : rowsOf(result)) if (row.expires()) return true;
+        for (Row row : rowsOf(result)) if (row.hasOwnExpiry()) return true;
         return false;
     }
 

@@ -71,7 +71,7 @@ final class PointInTimeView implements RowView {
     /// A version's stored form.
     static Bytes present(Row row) {
         Bytes value = row.value();
-        if (row.expires())
+        if (row.hasOwnExpiry())
             return Bytes.wrap(new byte[] {EXPIRING})
                     .concat(Bytes.ofLong(row.expiry().value()))
                     .concat(value);

@@ -42,7 +42,7 @@ final class RowDigest {
             return false;
         }
         fingerprint.add(row.key()).add(row.value()).add(row.version().value());
-        if (row.expires()) fingerprint.add(row.expiry().value());
+        if (row.hasOwnExpiry()) fingerprint.add(row.expiry().value());
         rows++;
         bytes += row.key().length() + row.value().length();
         last = row.key();

@@ -495,7 +495,7 @@ public final class ShardStore {
                         Bytes.EMPTY,
                         row -> {
                             digest.add(row.key()).add(row.value()).add(row.version().value());
-                            if (row.expires()) digest.add(row.expiry().value());
+                            if (row.hasOwnExpiry()) digest.add(row.expiry().value());
                             return true;
                         });
         return digest.value();

@@ -63,7 +63,7 @@ final class TableCursor implements RowCursor {
     private SavedRow.Value value(Row row) {
         if (row.expiry().equals(HybridTime.MAX))
             return new SavedRow.Value(row.value(), HybridTime.ZERO);
-        boolean usesTtl = !row.expires() && !ttl.isZero();
+        boolean usesTtl = !row.hasOwnExpiry() && !ttl.isZero();
         return new SavedRow.Value(
                 row.value(), usesTtl ? row.version().plusMillis(ttl.toMillis()) : row.expiry());
     }

@@ -48,7 +48,7 @@ public final class RowExporter {
             for (Row row : answer.value().rows()) {
                 rows.write(row.key(), row.value());
                 written.incrementAndGet();
-                if (row.expires() ? row.expiresAt().isPresent() : hasTtl) expiring++;
+                if (row.hasOwnExpiry() ? row.expires() : hasTtl) expiring++;
             }
             after = answer.value().more();
         } while (!after.isEmpty());

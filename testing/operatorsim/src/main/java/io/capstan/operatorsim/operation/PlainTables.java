@@ -30,7 +30,7 @@ record PlainTables(Subject subject) {
                                         Bytes.EMPTY,
                                         Bytes.EMPTY,
                                         row -> {
-                                            if (!row.expires())
+                                            if (!row.hasOwnExpiry())
                                                 lines.add(
                                                         table.name()
                                                                 + " "

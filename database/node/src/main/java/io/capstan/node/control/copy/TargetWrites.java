@@ -77,7 +77,7 @@ final class TargetWrites {
 
     private Expiry expiryOf(Row row) {
         boolean hasTtl = target.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
-        return hasTtl && !row.expires() ? new Expiry.At(HybridTime.MAX) : Expiry.of(row);
+        return hasTtl && !row.hasOwnExpiry() ? new Expiry.At(HybridTime.MAX) : Expiry.of(row);
     }
 
     boolean isIdle() {
