@@ -59,7 +59,7 @@ public record LostHistory(Catalog catalog) {
     private boolean isLost(TableId table, ShardId shard, ReadPosition seen) {
         return catalog.row(key(shard))
                         .filter(row ->
-                                row.longAt(0) == table.value()
+                                isOrHasReplaced(table, new TableId(row.longAt(0)))
                                         && seen.time().value() > row.longAt(Long.BYTES))
                         .isPresent()
                 && catalog.shard(shard)
@@ -67,6 +67,12 @@ public record LostHistory(Catalog catalog) {
                                 !catalog.has(now, Trait.LOSSY_FAILOVER)
                                         && BoundsVersion.of(seen) >= BoundsVersion.of(now))
                         .isEmpty();
+    }
+
+    private boolean isOrHasReplaced(TableId table, TableId recovered) {
+        return table.equals(recovered)
+                || catalog.copies().leadingTo(table).stream()
+                        .anyMatch(copy -> copy.source().id().equals(recovered));
     }
 
     /// The same for a replica of a quorum table, which would otherwise excuse the writes of removed

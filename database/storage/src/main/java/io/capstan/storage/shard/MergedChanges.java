@@ -45,6 +45,9 @@ public final class MergedChanges {
     /// A page ends after so many rows, delivered or not. A pass takes about so many known keys.
     public static final int MAX_VISITED = 4_096;
 
+    /// A reader that no replica has served for so long is refused, instead of looking for another.
+    private static final long MAX_SEARCH_MILLIS = 30_000;
+
     /// What the replica knows beside its rows.
     ///
     /// - `completeUntil`: as [io.capstan.core.actor.Replica#completeUntil].
@@ -158,7 +161,8 @@ public final class MergedChanges {
     /// A new or restarted replica does not know which deletions were removed. Another one can serve
     /// a reader that keeps up.
     private Outcome tooFarBehind() {
-        if (span.time().isAfter(replica.keptSince))
+        if (span.time().isAfter(replica.keptSince)
+                && span.time().plusMillis(MAX_SEARCH_MILLIS).isAfter(replica.now))
             return new Outcome.Refused(
                     ErrorCode.LEVEL_UNPROVEN,
                     "a replica of "
@@ -166,7 +170,7 @@ public final class MergedChanges {
                             + " cannot tell whether it has all deletions that the feed lacks; retry");
         return new Outcome.Refused(
                 ErrorCode.FEED_BEHIND,
-                "the feed is further behind than the table's version_age, and "
+                "the feed is further behind than the table's version_age or has read while a replica was missing, and "
                         + shard.shard()
                         + " may have forgotten deletions that it has not delivered; start a new feed with a first scan");
     }

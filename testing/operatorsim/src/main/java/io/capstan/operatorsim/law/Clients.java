@@ -219,7 +219,8 @@ public final class Clients {
 
     /// A restore or recovery has taken each key back to a state that it had between these times.
     public void rewind(long fromMillis, long toMillis) {
-        history.rewind(promise == Kind.Promise.NONE ? 0 : fromMillis, toMillis);
+        history.rewind(
+                promise == Kind.Promise.NONE ? 0 : fromMillis, toMillis, threads.nowMillis());
         mirror.allowRefusal();
     }
 }

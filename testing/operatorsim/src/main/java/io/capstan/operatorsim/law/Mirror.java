@@ -16,6 +16,9 @@ import java.util.TreeMap;
 /// Law: a position is refused only if the table's history was broken after the follower began
 /// (`feed`).
 public final class Mirror {
+    /// The feed of a leaderless table does not promise to outlast that.
+    private static final String REPLICA_WAS_MISSING = "while a replica was missing";
+
     private final Threads threads;
     private final Application application;
     private final SortedMap<Integer, Long> rows = new TreeMap<>();
@@ -64,7 +67,7 @@ public final class Mirror {
 
     private void beginAnew(String refusal) {
         threads.require(
-                mayBeRefused || isCompacted || isLossy,
+                mayBeRefused || isCompacted || isLossy || refusal.contains(REPLICA_WAS_MISSING),
                 ViolationCollector.FEED,
                 () -> "a follower was refused although the history is whole: " + refusal);
         mayBeRefused = isHistoryBreaking;

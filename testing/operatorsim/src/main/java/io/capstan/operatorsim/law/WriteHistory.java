@@ -72,6 +72,10 @@ final class WriteHistory {
 
     private final SortedMap<Integer, List<Write>> byKey = new TreeMap<>();
     private final SortedSet<Integer> inDoubt = new TreeSet<>();
+
+    /// They have lost a write that expires, which a follower may have got.
+    private final SortedSet<Integer> onceExpiring = new TreeSet<>();
+
     private long tableTtlSince = OPEN;
 
     int newKey() {
@@ -114,7 +118,8 @@ final class WriteHistory {
 
     /// Whether an expiry may have removed the key by now. Feeds do not deliver that.
     boolean mayHaveExpired(int key, long now) {
-        return writesOf(key).stream().anyMatch(write -> mayHaveExpired(write, now));
+        return onceExpiring.contains(key)
+                || writesOf(key).stream().anyMatch(write -> mayHaveExpired(write, now));
     }
 
     private boolean mayHaveExpired(Write write, long now) {
@@ -130,9 +135,10 @@ final class WriteHistory {
     }
 
     /// Each key goes back to a state that it had between these times.
-    void rewind(long from, long to) {
+    void rewind(long from, long to, long now) {
         byKey.forEach((key, writes) -> {
             if (isInDoubt(key)) inDoubt.add(key);
+            if (mayHaveExpired(key, now)) onceExpiring.add(key);
             writes.removeIf(write ->
                     !write.isPossible(from, to)
                             && !(write.acknowledged == OPEN && write.begun > to));

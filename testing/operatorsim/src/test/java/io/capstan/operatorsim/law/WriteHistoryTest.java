@@ -40,7 +40,7 @@ final class WriteHistoryTest {
         write(1, 0, 10);
         write(2, 0, 20);
         write(3, 0, 30);
-        history.rewind(15, 25);
+        history.rewind(15, 25, 35);
         assertThat(allowedAt(40)).containsExactly(1L, 2L);
     }
 
