@@ -30,7 +30,7 @@ try_lock() {
 }
 
 shards() { # prints ID LEADER
-    on 1 shard list sql.capstan | awk '$1 ~ /^s[0-9]/ { print $1, $4 }'
+    on 1 shard list --deadline 60 sql.capstan | awk '$1 ~ /^s[0-9]/ { print $1, $4 }'
 }
 
 move_leaders() { # NODE
@@ -53,15 +53,17 @@ holder=$!
 until [ -s "$work/holder" ]; do sleep 0.1; done
 try_lock >"$work/rival" 2>&1 &
 rival=$!
-until_done pgbench -n -c 4 -T 10 "$url" >"$work/pgbench" 2>&1 &
+until_done pgbench -n -c 4 -T 10 --verbose-errors "$url" >"$work/pgbench" 2>&1 &
 bench=$!
 background+=" $holder $rival $bench"
 
 query "$url" 'alter table pgbench_accounts split at values (50000), (99000)' >/dev/null
-said "split into $(shards | wc -l) shards"
+middle=$(shards | awk 'NR == 2 { print $1 }')
+[ -n "$middle" ] || fail "the database is not split"
+said "split into three shards"
 move_leaders n2
-on 1 shard merge "$(shards | awk 'NR == 2 { print $1 }')" >/dev/null
-said "merged into $(shards | wc -l) shards"
+on 1 shard merge "$middle" >/dev/null
+said "merged $middle with its neighbour"
 query "$(sql_url 2)" 'alter table pgbench_history add note text'
 move_leaders n3
 add_node 4
@@ -70,7 +72,7 @@ said "drained n3"
 
 touch "$work/done"
 wait "$bench" || fail "pgbench failed: $(tail -n 20 "$work/pgbench")"
-! grep 'failed transactions: [1-9]' "$work/pgbench" || fail "pgbench has seen errors"
+! grep 'failed transactions: [1-9]' "$work/pgbench" || fail "pgbench has seen errors: $(grep ERROR "$work/pgbench")"
 wait "$rival" && [ "$(sort -u "$work/rival")" = f ] || fail "the second session has got: $(sort -u "$work/rival")"
 touch "$work/unlock"
 wait "$holder" && [ "$(tail -n 1 "$work/holder")" = t ] || fail "the holder has lost its lock: $(<"$work/holder")"

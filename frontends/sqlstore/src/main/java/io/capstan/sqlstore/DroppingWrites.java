@@ -32,6 +32,7 @@ final class DroppingWrites {
     private static boolean isCounter(Bytes key) {
         return VersionCopy.isOriginal(key)
                 || key.equals(StorageKeys.NEXT_ID)
+                || key.equals(StorageKeys.MERGEABLE_VERSIONS)
                 || key.equals(StorageCleaner.EPOCH);
     }
 }

@@ -7,7 +7,10 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,47 @@ class LocksTest extends SimulatedSqlCases {
         assertThat(answer(three, "lock log nowait")).isEqualTo("55P03");
         run(one, "commit");
         assertThat(answer(update)).isEqualTo("[[2]]");
+    }
+
+    @Test
+    void writersSeeNoErrorWhileShardsSplitAndLeadersMove() {
+        var stop = new AtomicBoolean();
+        var commits = new AtomicLong();
+        for (int place = 1; place <= 4; place++) {
+            SqlProcess process = (place % 2 == 0 ? one : two).process();
+            String update = "update t set n = n + 1 where id = " + (2 + place / 3);
+            process.startThread(
+                    0,
+                    () -> {
+                        SqlConnection writer =
+                                new SqlConnection(process, "capstan", 0, false, _ -> {})
+                                        .offeringOnLoop();
+                        for (; !stop.get(); commits.incrementAndGet()) {
+                            List.of(
+                                            "begin",
+                                            update,
+                                            "update t set n = n + 1 where id = 1",
+                                            "insert into log values (1)")
+                                    .forEach(writer::execute);
+                            process.sleep(20);
+                            writer.execute("commit");
+                        }
+                    },
+                    () -> {});
+        }
+        run(one, "alter table t split at values (2), (3)");
+        changeLeaders();
+        run(
+                two,
+                "alter table log add x int",
+                "create index on t (n)",
+                "begin",
+                "lock log in share mode",
+                "commit");
+        stop.set(true);
+        pass(2);
+        assertThat(run(one, "select n from t where id = 1")).containsExactly(commits.get());
+        assertThat(commits.get()).isGreaterThan(100);
     }
 
     @Test
@@ -122,6 +166,32 @@ class LocksTest extends SimulatedSqlCases {
                 run(one, "rollback");
                 run(two, "rollback");
             }
+    }
+
+    @Test
+    void aTableLockThatAdmitsRowLocksDoesNotFailTheirHolder() {
+        for (String then : List.of("commit", "select 1")) {
+            run(one, "begin", "select id from t where id = 1 for update");
+            run(two, "begin", "lock t in share mode", then);
+            pass(1);
+            assertThat(answer(one, "commit")).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void aStatementIsNotRefusedBecauseOfLocksThatPostgresWouldNotHave() {
+        run(
+                one,
+                "create table leaf (id int primary key, parent int references t)",
+                "insert into leaf values (1, 1)",
+                "begin",
+                "insert into t values (4, 0)",
+                "delete from leaf");
+        assertThat(answer(two, "select id from t where id = 4 for update nowait")).isEqualTo("0");
+        run(two, "table leaf");
+        waiting(two, "update leaf set parent = 2 where id = 1");
+        assertThat(answer(one, "select id from t where id = 2 for update nowait"))
+                .isEqualTo("[[2]]");
     }
 
     @Test

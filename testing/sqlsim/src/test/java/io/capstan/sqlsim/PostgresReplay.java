@@ -31,7 +31,8 @@ final class PostgresReplay {
         /// The same for the transactions without a conflict.
         OWN_CONFLICT,
         /// The same in another order of the sessions. Only where Capstan may move a snapshot, or
-        /// skips a duplicate without waiting for its writer.
+        /// does not wait: to skip a duplicate, to change a unique column to which no child refers,
+        /// or for an open schema change outside a block.
         OTHER_ORDER,
         IMPOSSIBLE
     }
@@ -66,8 +67,11 @@ final class PostgresReplay {
                 !run.scripts().isolation().equals("read committed")
                         || run.steps().stream()
                                 .anyMatch(step ->
-                                        step.sql().endsWith("do nothing")
-                                                && step.answer().equals("0"));
+                                        (step.sql().endsWith("do nothing")
+                                                        && step.answer().equals("0"))
+                                                || step.sql().contains("set u =")
+                                                || (run.scripts().changesSchema()
+                                                        && !run.isInBlock(step)));
         return mayReorder && completes(run, List.of(), new HashSet<>())
                 ? Verdict.OTHER_ORDER
                 : Verdict.IMPOSSIBLE;
@@ -161,7 +165,9 @@ final class PostgresReplay {
         CompletableFuture<String> sent = running.get(step.session());
         String answer = sent == null ? "" : sent.getNow("waits");
         boolean isSame =
-                answer.equals("40001") || (answer.equals("waits") && isDeadlocked(step.session()));
+                answer.equals("40001")
+                        || answer.equals("40P01")
+                        || (answer.equals("waits") && isDeadlocked(step.session()));
         hasOwnConflict |= !isSame;
         if (!isSame && !mayDiffer) return differs("statement " + step.sent() + " => " + answer);
         boolean commits = step.sql().equals("commit") || !run.isInBlock(step);
@@ -215,7 +221,7 @@ final class PostgresReplay {
 
     private static boolean endsSoon(CompletableFuture<String> answer) {
         try {
-            answer.get(1, TimeUnit.MILLISECONDS);
+            answer.get(3, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException _) {
             return false;

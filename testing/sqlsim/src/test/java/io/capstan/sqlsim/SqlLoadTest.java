@@ -46,7 +46,6 @@ class SqlLoadTest {
                                                 .violation())
                                 .flatMap(Optional::stream)
                                 .findFirst())
-                .map(InvariantViolation::invariant)
-                .contains(ViolationCollector.ISOLATION);
+                .hasValueSatisfying(found -> assertThat(found.invariant()).as("%s", found).isEqualTo(ViolationCollector.ISOLATION));
     }
 }

@@ -138,7 +138,10 @@ public enum Feature {
     /// The steps of etcd's and DynamoDB's programs that end by what they have examined.
     BOUNDED_STEPS(14),
     /// The requests that hand locks to a new leader, release single keys, or pass a lock's queue.
-    LOCK_HANDOVER(14);
+    LOCK_HANDOVER(14),
+    /// The row by which schema changes of SQL's tables run side by side. An older node would not
+    /// wait for them.
+    PARALLEL_SCHEMA_CHANGES(14);
 
     private final int since;
 

@@ -148,6 +148,7 @@ public final class SqlDatabase {
         return client.transact(
                 STEP,
                 tx -> {
+                    var _ = tx.getForUpdate(main, StorageKeys.SCHEMA_GATE);
                     var _ = tx.getForUpdate(main, StorageKeys.CATALOG_VERSION);
                     Row found = tx.getForUpdate(main, StoredCatalog.RESTORE_MARK).orElse(null);
                     if (!mark.isEmpty()) requireMark(found);

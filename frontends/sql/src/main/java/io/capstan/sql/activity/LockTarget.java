@@ -25,7 +25,8 @@ public sealed interface LockTarget {
     static LockTarget of(Bytes target) {
         if (target.isEmpty()) return new Rows(0);
         if (target.length() == StorageKeys.PREFIX_BYTES) return new Rows(target.intAt(0));
-        if (target.equals(StorageKeys.CATALOG_VERSION)) return new Catalog();
+        if (target.equals(StorageKeys.CATALOG_VERSION)
+                || target.startsWith(StorageKeys.SCHEMA_GATE)) return new Catalog();
         Bytes name = target.slice(StorageKeys.PREFIX_BYTES + 1, target.length());
         return switch (target.at(StorageKeys.PREFIX_BYTES)) {
             case 't', 'k' -> new Table(name.intAt(0));

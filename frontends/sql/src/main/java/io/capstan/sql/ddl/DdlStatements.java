@@ -5,6 +5,7 @@ import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -47,8 +48,41 @@ public final class DdlStatements {
     /// Runs the statement and returns its command tag.
     public static String run(
             Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
-        return new TemporaryEdits(statement, context, access, notices)
-                .run(edit -> apply(statement, edit));
+        SqlTransaction transaction = context.transaction();
+        boolean onlyRelations =
+                concernsRelations(statement)
+                        && isTransactional(statement, transaction.database().store().protocols());
+        return transaction.runSchemaStatement(
+                onlyRelations,
+                () ->
+                        new TemporaryEdits(statement, context, access, notices)
+                                .run(edit -> transaction.runEdits(() -> apply(statement, edit))));
+    }
+
+    private static boolean concernsRelations(Ddl statement) {
+        return switch (statement) {
+            case Ddl.CreateSchema _, Ddl.CreateDatabase _ -> false;
+            case Ddl.Open open -> open instanceof MaterializedViewDdl;
+            case Ddl.Drop drop -> isRelation(drop.kind());
+            case Ddl.Rename rename -> isRelation(rename.kind());
+            case Ddl.Comment comment -> isRelation(comment.kind());
+            case Ddl.CreateTable _,
+                    Ddl.CreateTableAs _,
+                    Ddl.CreateIndex _,
+                    Ddl.CreateView _,
+                    Ddl.CreateSequence _,
+                    Ddl.AlterTable _,
+                    Ddl.AlterSequence _,
+                    Ddl.Reindex _,
+                    Ddl.Truncate _,
+                    Ddl.CommentOnColumn _,
+                    Ddl.CommentOnConstraint _ ->
+                    true;
+        };
+    }
+
+    private static boolean isRelation(Ddl.ObjectKind kind) {
+        return kind != Ddl.ObjectKind.SCHEMA && kind != Ddl.ObjectKind.DATABASE;
     }
 
     private static String apply(Ddl statement, SchemaEdit edit) {

@@ -5,6 +5,7 @@ import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.transaction.OnlineTable;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
 import java.util.function.Function;
@@ -73,10 +74,16 @@ public final class OnlineSteps {
 
     /// Changes the catalog within a step, and builds the indexes that the change has added.
     <T> T edit(Function<SchemaEdit, T> change) {
-        var edit = new SchemaEdit(session.context(), session.access(), session::notice);
-        T result = change.apply(edit);
-        new StorageUpdate(edit).run();
-        new Comments(edit).removeOrphans();
-        return result;
+        SqlTransaction transaction = session.context().transaction();
+        SchemaEdit edit =
+                transaction.runSchemaStatement(
+                        true,
+                        () -> new SchemaEdit(session.context(), session.access(), session::notice));
+        return transaction.runEdits(() -> {
+            T result = change.apply(edit);
+            new StorageUpdate(edit).run();
+            new Comments(edit).removeOrphans();
+            return result;
+        });
     }
 }

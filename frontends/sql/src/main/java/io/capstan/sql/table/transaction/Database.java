@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvCursor;
@@ -47,6 +48,7 @@ public final class Database {
     private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
     private final TemporaryObjects temporary = new TemporaryObjects();
     private long publishedVersion = -1;
+    private boolean allowsParallelChanges;
     private int nextId;
     private int reservedUntil;
 
@@ -115,6 +117,17 @@ public final class Database {
     /// been dropped and created again, and have given them to others.
     void beginSchemaChange(SqlCatalog base) {
         if (base.version() != publishedVersion) nextId = reservedUntil;
+    }
+
+    boolean allowsParallelSchemaChanges() {
+        try {
+            if (!allowsParallelChanges)
+                store.require(Feature.PARALLEL_SCHEMA_CHANGES, "parallel schema changes");
+            allowsParallelChanges = true;
+        } catch (KvException | SqlException _) {
+            // One change at a time always works.
+        }
+        return allowsParallelChanges;
     }
 
     void endSchemaChange(SqlCatalog published) {

@@ -164,6 +164,7 @@ public final class DatabaseRename {
 
     private StoredCatalog lockAndRead(KvTransaction transaction) {
         String main = database.keyspace();
+        transaction.lock(main, StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.EXCLUSIVE);
         transaction.lock(main, StorageKeys.CATALOG_VERSION, KvTransaction.LockMode.EXCLUSIVE);
         transaction.beginStatement();
         Map<Bytes, Bytes> rows = new TreeMap<>();

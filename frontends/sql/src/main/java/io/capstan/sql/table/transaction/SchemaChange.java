@@ -28,7 +28,8 @@ public final class SchemaChange {
 
     private final Database database;
     private final KvTransaction transaction;
-    private final SqlCatalog base;
+    private final Runnable afterTableLock;
+    private SqlCatalog base;
     private final boolean seesLaterCommits;
     private final TableLocks locks;
     private final LoadHeartbeat heartbeat;
@@ -48,13 +49,20 @@ public final class SchemaChange {
             KvTransaction transaction,
             SqlCatalog base,
             Isolation isolation,
-            TableLocks locks) {
+            TableLocks locks,
+            Runnable afterTableLock) {
+        this.afterTableLock = afterTableLock;
         this.locks = locks;
         this.database = database;
         this.transaction = transaction;
         this.base = base;
         this.heartbeat = new LoadHeartbeat(database);
         this.seesLaterCommits = isolation == Isolation.READ_COMMITTED;
+    }
+
+    /// The commits of others were merged into the edits.
+    void rebase(SqlCatalog later) {
+        base = later;
     }
 
     /// For keys that belong to no partition.
@@ -97,6 +105,7 @@ public final class SchemaChange {
         int oid = table.oid();
         if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
         locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
+        afterTableLock.run();
         locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);
         locks.fences().requireOwn(oid, transaction);
         fencedOids.add(oid);
@@ -183,7 +192,21 @@ public final class SchemaChange {
             if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
         });
         heartbeat.endWithCommit(transaction);
+        // An earlier statement may have guessed a version, and the commit verifies what it
+        // overwrites.
+        if (seesLaterCommits) {
+            var _ = transaction.getAll(database.keyspace(), lockedVersionRows());
+        }
         return CatalogDifference.write(database, transaction, base, edited, onlineOids);
+    }
+
+    private List<Bytes> lockedVersionRows() {
+        return base.tables().stream()
+                .filter(table -> locks.mode(table.oid()) != null)
+                .map(TableVersionRow::of)
+                .filter(row -> row.keyspace().equals(database.keyspace()))
+                .map(TableVersionRow::key)
+                .toList();
     }
 
     /// The keyspace of every storage id in use.

@@ -142,7 +142,7 @@ final class SchemaChecks {
         return lockedKeys.containsAll(keys) && isTrusted(TableVersionRow.of(table), catalog);
     }
 
-    private boolean isRecent() {
+    boolean isRecent() {
         return database.unixMicros() < trustedUntilMicros;
     }
 

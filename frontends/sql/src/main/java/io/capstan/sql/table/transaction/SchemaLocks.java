@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | change | mode |
 /// | --- | --- |
-/// | a comment, a step of a concurrent index build or drop | SHARE UPDATE EXCLUSIVE |
+/// | a new object that refers to it | ACCESS SHARE |
+/// | a comment, another set of children, a step of a concurrent index build or drop | SHARE UPDATE EXCLUSIVE |
 /// | a new index, a new foreign key from or to the table, a validation, a trigger | EXCLUSIVE |
 /// | any other | ACCESS EXCLUSIVE |
 final class SchemaLocks {
@@ -43,8 +44,12 @@ final class SchemaLocks {
                     modes.putIfAbsent(key.parentOid(), TableLockMode.EXCLUSIVE);
             }
         }
+        var edits = new CatalogEdits(base, edited);
+        for (int oid : edits.regroupedOids())
+            modes.putIfAbsent(oid, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
         addComments(base, edited, modes);
         addComments(edited, base, modes);
+        for (int oid : edits.referencedOids()) modes.putIfAbsent(oid, TableLockMode.ACCESS_SHARE);
         modes.keySet().removeIf(oid -> !canBeLocked(base.entry(oid).orElse(null)));
         return modes;
     }

@@ -13,6 +13,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class SqlTransaction {
         private final int dependencies;
         private long rowLocks;
         private final boolean hadTableLocks;
+        private final SqlCatalog base;
         private final @Nullable SqlCatalog edited;
         private final TemporaryObjects.Savepoint temporary;
 
@@ -44,6 +46,7 @@ public final class SqlTransaction {
             temporary = transaction.database.temporary().savepoint();
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
+            base = transaction.committed;
             edited = transaction.edited;
             hadTableLocks = !transaction.tableLocks.isEmpty();
         }
@@ -59,16 +62,23 @@ public final class SqlTransaction {
     private final TableDependencies dependencies;
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
     private final Set<Integer> usedTableOids = new LinkedHashSet<>();
+    private final CatalogLock catalogLock;
     private SqlCatalog committed;
     private @Nullable SqlCatalog edited;
     private @Nullable SchemaChange schemaChange;
     private boolean needsNoCatalogRead;
     private boolean inBlock;
     private boolean loadsInStatement;
+    private boolean loadsIntoEarlierStorage;
     private boolean optimistic;
     private boolean hasSkippedLock;
+    private boolean hasUnlockedRow;
     private boolean readsThePast;
     private boolean isDump;
+    private boolean changesOnlyRelations;
+
+    /// The catalog with which the running schema statement has begun; null if none runs.
+    private @Nullable SqlCatalog editBase;
 
     public SqlTransaction(
             Database database,
@@ -83,6 +93,7 @@ public final class SqlTransaction {
         this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
+        this.catalogLock = new CatalogLock(database, store);
         this.dependencies = new TableDependencies(database, checks, tableLocks);
         this.reads = new StatementReads(database.waitLimit());
     }
@@ -147,13 +158,16 @@ public final class SqlTransaction {
     public Savepoint beginStatement(boolean insideBlock) {
         inBlock = insideBlock;
         loadsInStatement = false;
+        loadsIntoEarlierStorage = false;
         optimistic = false;
         hasSkippedLock = false;
+        hasUnlockedRow = false;
         reads.clear();
         needsNoCatalogRead = false;
         checks.beginStatement();
         quorumRows.clear();
         store.beginStatement();
+        followOtherSchemaChanges();
         return new Savepoint(this);
     }
 
@@ -163,6 +177,29 @@ public final class SqlTransaction {
         needsNoCatalogRead = false;
         checks.beginStatement();
         store.beginStatement();
+        followOtherSchemaChanges();
+    }
+
+    /// It is done before a statement, because one that loads rows could not start again.
+    private void followOtherSchemaChanges() {
+        if (schemaChange == null || !catalogLock.isShared()) return;
+        if (editBase == null) adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+        checks.catalogLocked();
+    }
+
+    /// After a lock that may have waited for another schema change: starts the statement again if
+    /// that has changed what this one relies on.
+    private void requireNoConflictingChange() {
+        if (!catalogLock.isShared()) return;
+        SqlCatalog newest = database.computeSeparately(database::readCatalog);
+        if (newest.version() == committed.version()) return;
+        if (tableLocks.lockedOids().stream()
+                        .allMatch(oid -> newest.entry(oid).equals(committed.entry(oid)))
+                && !new CatalogEdits(committed, permanentCatalog())
+                        .conflictsWith(new CatalogEdits(committed, newest))) return;
+        throw loadsIntoEarlierStorage
+                ? SchemaChange.conflict()
+                : new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
     }
 
     /// The state before such a statement.
@@ -211,6 +248,16 @@ public final class SqlTransaction {
         return optimistic;
     }
 
+    /// Notes the values of the keys whose locks it has skipped, and returns them.
+    List<@Nullable Bytes> readUnlocked(List<@Nullable Bytes> values) {
+        for (Bytes value : values) hasUnlockedRow |= value != null;
+        return values;
+    }
+
+    boolean hasUnlockedRow() {
+        return optimistic && hasUnlockedRow;
+    }
+
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
         return schemaChange == null && !(level instanceof Consistency.Eventual);
@@ -230,6 +277,8 @@ public final class SqlTransaction {
         if (database.temporary().areBeingEdited()) return;
         SchemaChange change = Objects.requireNonNull(schemaChange);
         change.lockChanged(catalog());
+        catalogLock.lockNames(new CatalogEdits(committed, permanentCatalog()).names());
+        requireNoConflictingChange();
         for (TableDefinition table : committed.tables()) {
             if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
                 change.excludeWritersIfChanged(table.oid(), catalog());
@@ -272,6 +321,11 @@ public final class SqlTransaction {
         useRows(table);
         Optional<BulkLoad> load = schemaChange.load(table.storage().keyspace(), storageIds);
         loadsInStatement |= load.isPresent();
+        loadsIntoEarlierStorage |=
+                load.isPresent()
+                        && (editBase == null
+                                || !Collections.disjoint(
+                                        SchemaChange.storageOf(editBase).keySet(), storageIds));
         return load;
     }
 
@@ -287,7 +341,9 @@ public final class SqlTransaction {
         if (!TableVersionRow.existsFor(table)
                 || !(committed.entry(table.oid()).orElse(null) instanceof TableDefinition stored))
             return;
+        boolean mayWaitForChange = catalogLock.isShared() && tableLocks.mode(stored.oid()) == null;
         dependencies.add(stored);
+        if (mayWaitForChange) requireNoConflictingChange();
         if (!inBlock || !dependencies.protect(stored, store)) return;
         // The statement must see what the holder has committed.
         if (canRestartStatement() && tableLocks.mayRepeatStatement())
@@ -455,26 +511,56 @@ public final class SqlTransaction {
     /// Switches to the catalog of this version. Returns whether it is another one.
     private boolean adopt(@Nullable Bytes versionRow) {
         if (Database.version(versionRow) == committed.version()) return false;
-        if (schemaChange != null) throw SchemaChange.conflict();
         SqlCatalog found = database.readCatalog(store, versionRow);
         if (!checks.written().stream().allMatch(row -> row.isCurrentIn(found)))
             throw SchemaChange.conflict();
+        if (schemaChange != null) {
+            // A running schema statement would take the others' changes for its own.
+            if (editBase != null || !catalogLock.mayMerge(committed, found))
+                throw SchemaChange.conflict();
+            if (edited != null) edited = new CatalogEdits(committed, edited).applyTo(found);
+            schemaChange.rebase(found);
+        }
         committed = found;
         return true;
     }
 
-    /// Waits for other schema changes to end, and switches to the newest catalog.
+    /// Runs a schema statement. If it changes `onlyRelations`, others of that kind run beside it.
+    public <T> T runSchemaStatement(boolean onlyRelations, Supplier<T> statement) {
+        boolean outer = changesOnlyRelations;
+        changesOnlyRelations = onlyRelations;
+        try {
+            return statement.get();
+        } finally {
+            changesOnlyRelations = outer;
+        }
+    }
+
+    /// Runs its part after [#lockCatalog], in which only its own edits change the catalog.
+    public <T> T runEdits(Supplier<T> edits) {
+        SqlCatalog outer = editBase;
+        if (outer == null) editBase = permanentCatalog();
+        try {
+            return edits.get();
+        } finally {
+            editBase = outer;
+        }
+    }
+
+    /// Waits for the schema changes that cannot run beside this one, and switches to the newest
+    /// catalog.
     public SchemaChange lockCatalog() {
-        Bytes version =
-                store.lock(
-                        database.keyspace(),
-                        StorageKeys.CATALOG_VERSION,
-                        KvTransaction.LockMode.EXCLUSIVE);
-        store.beginStatement();
-        adopt(version);
+        adopt(catalogLock.acquire(changesOnlyRelations && isolation == Isolation.READ_COMMITTED));
         if (schemaChange == null) {
             database.beginSchemaChange(committed);
-            schemaChange = new SchemaChange(database, store, committed, isolation, tableLocks);
+            schemaChange =
+                    new SchemaChange(
+                            database,
+                            store,
+                            committed,
+                            isolation,
+                            tableLocks,
+                            this::requireNoConflictingChange);
             dependencies.beginSchemaChange(committed);
         }
         checks.catalogLocked();
@@ -484,7 +570,7 @@ public final class SqlTransaction {
     /// For a statement that changes only temporary objects, and so needs no lock.
     public SchemaChange changeTemporaryObjects() {
         verifyCatalog();
-        return new SchemaChange(database, store, committed, isolation, tableLocks);
+        return new SchemaChange(database, store, committed, isolation, tableLocks, () -> {});
     }
 
     public void editCatalog(SqlCatalog changed) {
@@ -506,7 +592,10 @@ public final class SqlTransaction {
 
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
-        edited = savepoint.edited;
+        edited =
+                savepoint.edited == null || savepoint.base.version() == committed.version()
+                        ? savepoint.edited
+                        : new CatalogEdits(savepoint.base, savepoint.edited).applyTo(committed);
         database.temporary().rollbackTo(savepoint.temporary);
         checks.keepFirstWritten(savepoint.dependencies);
     }
@@ -524,6 +613,8 @@ public final class SqlTransaction {
     /// After a failure, the caller rolls back.
     public void commit(Supplier<CommitProtocol> protocol) {
         if (writesOrLocks()) store.useCommitProtocol(protocol.get());
+        if (inBlock && isolation == Isolation.READ_COMMITTED)
+            dependencies.passSharedFences(committed, store);
         dependencies.completeTableLocks(committed);
         if (schemaChange == null) {
             commitRows();
@@ -536,6 +627,7 @@ public final class SqlTransaction {
         dependencies.requireVersions(store);
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());
+        catalogLock.recordCommit(committed, published);
         store.commit();
         tableLocks.ended(store);
         database.endSchemaChange(published);

@@ -133,6 +133,8 @@ public final class StorageCleaner {
     /// Raises the catalog's version. A schema change that has lost its lock but is still loading
     /// then cannot commit, so all recorded storage is really unused.
     private Garbage claim(KvTransaction transaction, boolean inBackground) {
+        transaction.lockNoWait(
+                database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.EXCLUSIVE);
         Bytes version =
                 transaction.lockNoWait(
                         database.keyspace(),

@@ -13,6 +13,13 @@ public final class StorageKeys {
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes GARBAGE = internal('g');
     static final Bytes TRANSACTION_NUMBER = internal('y');
+
+    /// See [CatalogLock]. Is only locked, never written.
+    public static final Bytes SCHEMA_GATE = tableLock(0, 0);
+
+    /// See [CatalogLock].
+    public static final Bytes MERGEABLE_VERSIONS = internal('j');
+
     static final Bytes SETTINGS = internal('p');
     static final Bytes STATISTICS_SUMMARIES = internal('a');
     static final Bytes COLUMN_STATISTICS = internal('d');
@@ -58,6 +65,11 @@ public final class StorageKeys {
     /// One of the keys that make up a table lock. Is only locked, never written.
     static Bytes tableLock(int oid, int number) {
         return internal('k').concat(new WireWriter().i32(oid).u8(number).take());
+    }
+
+    /// Is only locked, by who gives an object this name.
+    static Bytes nameLock(String name) {
+        return SCHEMA_GATE.concat(Bytes.utf8(name));
     }
 
     static Bytes advisoryOwner(Bytes name) {

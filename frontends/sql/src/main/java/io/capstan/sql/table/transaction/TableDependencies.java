@@ -27,6 +27,7 @@ final class TableDependencies {
     private final Set<Integer> writtenTableOids = new LinkedHashSet<>();
     private boolean holdsRowLocks;
     private boolean changesSchema;
+    private boolean hasPassedFences;
 
     TableDependencies(Database database, SchemaChecks checks, TableLocks tableLocks) {
         this.database = database;
@@ -88,6 +89,32 @@ final class TableDependencies {
     /// Before the commit: a table that is locked at all must be locked in the mode of its use.
     void completeTableLocks(SqlCatalog committed) {
         for (TableVersionRow row : locked()) lock(committed.table(row.tableOid()));
+    }
+
+    /// Before the commit of a block that has lasted a while. LOCK TABLE in SHARE mode does not wait
+    /// for those who only lock rows, so its fence must not fail them.
+    void passSharedFences(SqlCatalog committed, KvTransaction store) {
+        List<TableVersionRow> onlyLocked =
+                hasPassedFences
+                                || checks.written().size() == writtenTableOids.size()
+                                || checks.isRecent()
+                        ? List.of()
+                        : checks.written().stream()
+                                .filter(row ->
+                                        !writtenTableOids.contains(row.tableOid())
+                                                && tableLocks.mode(row.tableOid()) == null)
+                                .toList();
+        if (!onlyLocked.isEmpty()) database.waitLimit().requireThread();
+        hasPassedFences = true;
+        if (onlyLocked.isEmpty()) return;
+        try {
+            store.beginStatement();
+            onlyLocked.forEach(row -> row.expect(store));
+            var _ = store.getAll(database.keyspace(), List.of(StorageKeys.prefix(0)));
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
+            awaitFences(onlyLocked, committed);
+        }
     }
 
     /// For the commit of a schema change, which has locked all of them.

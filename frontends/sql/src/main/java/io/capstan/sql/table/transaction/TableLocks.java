@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -92,6 +93,10 @@ public final class TableLocks {
     /// The mode that combines all that was taken on the relation; null if there is no lock.
     @Nullable TableLockMode mode(int oid) {
         return held.get(oid);
+    }
+
+    Set<Integer> lockedOids() {
+        return held.keySet();
     }
 
     Fences fences() {

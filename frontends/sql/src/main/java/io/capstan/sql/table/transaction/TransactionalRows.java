@@ -98,7 +98,12 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         // No commit would wait for those who keep a key, so this lock cannot be skipped.
         if (lock.concernsKey() && !transaction.stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
-            if (lock.exclusive() && transaction.skipsLock()) return getAll(keys);
+            if (lock.exclusive() && transaction.skipsLock())
+                return transaction.readUnlocked(getAll(keys));
+            // Its commit would wait for the row while it holds this later lock, as that of a new
+            // parent.
+            if (transaction.hasUnlockedRow() && !transaction.stopBeingOptimistic())
+                throw Suspension.NEEDS_THREAD;
             return transaction
                     .reads()
                     .get(keyspace(), keys, lock, rest -> transaction.lockAll(table, rest, mode));
@@ -113,7 +118,9 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
                     undoLock(List.of(key));
             } catch (KvException failure) {
                 boolean skips = lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED;
-                if (!skips || failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
+                if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
+                // A row that another transaction is only inserting is not in the way.
+                if (!skips && getAll(List.of(key)).getFirst() != null) throw failure;
                 values.add(null);
             }
         }
