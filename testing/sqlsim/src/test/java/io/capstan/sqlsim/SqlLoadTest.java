@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.ToleratedFaults;
-import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
@@ -46,6 +45,9 @@ class SqlLoadTest {
                                                 .violation())
                                 .flatMap(Optional::stream)
                                 .findFirst())
-                .hasValueSatisfying(found -> assertThat(found.invariant()).as("%s", found).isEqualTo(ViolationCollector.ISOLATION));
+                .hasValueSatisfying(found ->
+                        assertThat(found.invariant())
+                                .as("%s", found)
+                                .isEqualTo(ViolationCollector.ISOLATION));
     }
 }

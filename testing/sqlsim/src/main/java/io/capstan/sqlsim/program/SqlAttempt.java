@@ -67,6 +67,7 @@ public final class SqlAttempt {
 
     public static boolean isTemporary(SqlException failure, SqlRun run) {
         return TEMPORARY_FAILURES.contains(failure.state().code())
+                || (failure.state() == SqlState.DISK_FULL && run.mayFillDisks())
                 || (failure.state() == SqlState.INSUFFICIENT_RESOURCES && run.hasShortQueues())
                 || (failure.state() == SqlState.QUERY_CANCELED
                         && failure.getMessage().contains("statement timeout"));

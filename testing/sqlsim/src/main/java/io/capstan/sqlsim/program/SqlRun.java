@@ -88,6 +88,10 @@ public final class SqlRun {
         return FaultKind.parse("none").containsAll(run.config().faultKinds());
     }
 
+    boolean mayFillDisks() {
+        return run.config().faultKinds().contains(FaultKind.FULL_DISK);
+    }
+
     boolean isReadCommitted() {
         return isolation == Isolation.READ_COMMITTED;
     }
