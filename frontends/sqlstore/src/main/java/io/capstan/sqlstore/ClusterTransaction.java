@@ -17,6 +17,7 @@ import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.LockOwner;
@@ -98,6 +99,28 @@ final class ClusterTransaction implements KvTransaction {
     @Override
     public void useSnapshot(long exported) {
         keyspaces.runOnAnyThread(() -> transaction.readAt(new HybridTime(exported)));
+    }
+
+    @Override
+    public Optional<KvSnapshot> holdSnapshot() {
+        var held = transaction.holdSnapshot();
+        return Optional.of(
+                new KvSnapshot() {
+                    @Override
+                    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+                        return valuesOf(
+                                keys,
+                                keyspaces.call(() ->
+                                        waiter.await(
+                                                transaction.getAllAtAsync(
+                                                        held, tables.get(keyspace), keys))));
+                    }
+
+                    @Override
+                    public void resume() {
+                        transaction.resume(held);
+                    }
+                });
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
@@ -151,6 +152,11 @@ final class EventualTransaction implements KvTransaction {
                             + " write nor lock; retry when more nodes are up");
         mayFallBack = false;
         return ordinary;
+    }
+
+    @Override
+    public Optional<KvSnapshot> holdSnapshot() {
+        return fallback == null ? ordinary.holdSnapshot() : Optional.empty();
     }
 
     @Override

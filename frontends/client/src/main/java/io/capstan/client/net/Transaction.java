@@ -2,6 +2,7 @@ package io.capstan.client.net;
 
 import static io.capstan.client.net.CapstanClient.await;
 
+import io.capstan.client.transaction.HeldSnapshot;
 import io.capstan.client.transaction.LockedRows;
 import io.capstan.client.transaction.PendingPart;
 import io.capstan.client.transaction.Savepoint;
@@ -281,6 +282,23 @@ public final class Transaction implements AutoCloseable {
     /// calls, each read has its own.
     public void beginStatement() {
         port.run(core::beginStatement);
+    }
+
+    /// Under READ COMMITTED, keeps the statement's snapshot while others begin inside it.
+    public HeldSnapshot holdSnapshot() {
+        return port.call(core::holdSnapshot);
+    }
+
+    /// Returns to the snapshot that was held last.
+    public void resume(HeldSnapshot held) {
+        port.run(() -> core.resume(held));
+    }
+
+    /// Its own writes over the rows of that snapshot. The commit does not check this read.
+    public CompletionStage<Map<Bytes, Row>> getAllAtAsync(
+            HeldSnapshot held, Table table, Collection<Bytes> keys) {
+        List<Bytes> copy = List.copyOf(keys);
+        return port.start(() -> core.getAt(held, table.entry(), copy));
     }
 
     /// Makes this time the snapshot. Only for a transaction above READ COMMITTED, before its first

@@ -94,6 +94,15 @@ final class TableBuffer {
         return writeOf(key) != null || locked.containsKey(key);
     }
 
+    /// The same, unless a locked row may have been another one at that time.
+    boolean knowsAt(HybridTime time, Bytes key) {
+        return writeOf(key) != null
+                || (knows(key)
+                        && rowOf(key)
+                                .filter(row -> row.version().compareTo(time) <= 0)
+                                .isPresent());
+    }
+
     /// The row of a key that it [knows][#knows].
     Optional<Row> rowOf(Bytes key) {
         Mutation write = writeOf(key);

@@ -113,6 +113,41 @@ public final class TransactionCore {
         reads.beginStatement();
     }
 
+    public HeldSnapshot holdSnapshot() {
+        if (requests.options.isolation() != Isolation.READ_COMMITTED)
+            throw new TransactionFailure(
+                    ErrorCode.MALFORMED,
+                    "only a transaction under READ COMMITTED has several snapshots");
+        return reads.hold();
+    }
+
+    public void resume(HeldSnapshot held) {
+        reads.resume(held);
+    }
+
+    /// The transaction's own writes over the rows of that snapshot, whatever it has locked since.
+    public AsyncResult<Map<Bytes, Row>> getAt(
+            HeldSnapshot held, TableEntry entry, Collection<Bytes> keys) {
+        if (held.time.equals(HybridTime.ZERO)) return get(entry, keys);
+        return readStep(
+                true,
+                () -> {
+                    TableBuffer table = buffer.of(entry);
+                    Map<Bytes, Row> rows = new LinkedHashMap<>();
+                    List<Bytes> unknown = new ArrayList<>();
+                    for (Bytes key : keys) {
+                        if (table.knowsAt(held.time, key))
+                            table.rowOf(key).ifPresent(row -> rows.put(key, row));
+                        else unknown.add(key);
+                    }
+                    return reads.fetchAt(held.time, table, unknown)
+                            .then(found -> {
+                                rows.putAll(found);
+                                return staged.over(table, keys, rows);
+                            });
+                });
+    }
+
     public void readAt(HybridTime time) {
         requireReady();
         if (requests.options.isolation() == Isolation.READ_COMMITTED

@@ -53,6 +53,9 @@ final class TransactionReads {
     private HybridTime latestRead = HybridTime.ZERO;
     private boolean snapshotUsedCommitWait;
 
+    /// Zero unless a snapshot is [held][HeldSnapshot].
+    private HybridTime oldestHeld = HybridTime.ZERO;
+
     /// Under READ COMMITTED, a transaction that only locks never reads as of its snapshot.
     private boolean readsAtSnapshot;
 
@@ -113,6 +116,41 @@ final class TransactionReads {
         publishSnapshot();
     }
 
+    HeldSnapshot hold() {
+        HeldSnapshot held = new HeldSnapshot(snapshot, snapshotUsedCommitWait, oldestHeld);
+        if (oldestHeld.equals(HybridTime.ZERO)) oldestHeld = snapshot;
+        return held;
+    }
+
+    void resume(HeldSnapshot held) {
+        snapshot = held.time;
+        snapshotUsedCommitWait = held.usedCommitWait;
+        oldestHeld = held.oldestAround;
+        publishSnapshot();
+    }
+
+    /// The committed rows of these keys at that time. No commit checks them.
+    AsyncResult<Map<Bytes, Row>> fetchAt(
+            HybridTime time, TableBuffer table, Collection<Bytes> keys) {
+        Map<Bytes, Row> found = new LinkedHashMap<>();
+        TreeSet<Bytes> missing = new TreeSet<>(keys);
+        return AsyncResult.repeat(() -> {
+            if (missing.isEmpty()) return AsyncResult.of(Optional.of(found));
+            TransactionQuery.Read query =
+                    new TransactionQuery.Read(
+                            new RowsToRead.Keys(takeBatch(missing)),
+                            ReadTime.exactly(time),
+                            Optional.empty());
+            return requests.read(table.table.id(), query)
+                    .map(outcome -> {
+                        RowsRead read = (RowsRead) done(outcome).result();
+                        read.rows().forEach(row -> found.put(row.key(), row));
+                        missing.addAll(read.unread());
+                        return Optional.empty();
+                    });
+        });
+    }
+
     /// Announces a read as of the snapshot. False if a read must first choose that.
     boolean useSnapshot() {
         readsAtSnapshot = true;
@@ -130,7 +168,11 @@ final class TransactionReads {
     }
 
     private void publishSnapshot() {
-        if (readsAtSnapshot) inUse.set(snapshot);
+        publish(snapshot);
+    }
+
+    private void publish(HybridTime time) {
+        if (readsAtSnapshot) inUse.set(oldestHeld.equals(HybridTime.ZERO) ? time : oldestHeld);
     }
 
     /// The committed rows of these keys, in as many requests as they need.
@@ -302,7 +344,7 @@ final class TransactionReads {
         return answer.map(this::done)
                 .then(done -> {
                     RowsRead read = (RowsRead) done.result();
-                    if (readsAtSnapshot && !hasSnapshot()) inUse.set(done.stamp());
+                    if (!hasSnapshot()) publish(done.stamp());
                     // Each shard answers a lock at a time of its own.
                     boolean hasOtherTimes =
                             buffer.hasReads()

@@ -10,6 +10,7 @@ import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
@@ -218,6 +219,11 @@ final class TrackedTransaction implements KvTransaction {
     @Override
     public void useSnapshot(long exported) {
         store.useSnapshot(exported);
+    }
+
+    @Override
+    public Optional<KvSnapshot> holdSnapshot() {
+        return store.holdSnapshot();
     }
 
     @Override

@@ -78,7 +78,7 @@ final class BindingState {
     private boolean locksRows;
     private @Nullable Variables variables;
     private @Nullable Scope scopeOfVariables;
-    private @Nullable Volatility routineVolatility;
+    private CalledFunctions called = CalledFunctions.NONE;
 
     /// A clause whose subquery is being bound. The slots from `subquerySlot` on are the subquery's.
     private record Enclosing(ExpressionBinder binder, int subquerySlot) {}
@@ -360,7 +360,15 @@ final class BindingState {
 
     /// The statement may call a routine that a user has defined.
     void noteRoutine(Volatility volatility) {
-        if (routineVolatility != Volatility.VOLATILE) routineVolatility = volatility;
+        noteCalls(CalledFunctions.routine(volatility));
+    }
+
+    void noteCalls(CalledFunctions more) {
+        called = called.and(more);
+    }
+
+    CalledFunctions called() {
+        return called;
     }
 
     void noteVolatileCall() {
@@ -419,7 +427,7 @@ final class BindingState {
                 needs.all(),
                 needs.namedOids(),
                 policies.keys(),
-                routineVolatility,
+                called,
                 typeUses.any(),
                 planner.estimates());
     }

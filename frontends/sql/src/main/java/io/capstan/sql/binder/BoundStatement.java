@@ -2,7 +2,6 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.execution.HeldRows;
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
@@ -28,7 +27,7 @@ public final class BoundStatement {
     private final boolean namesUserTypes;
     private final Map<Integer, WriteInWith> modificationsBySlot;
     private final int slotCount;
-    private final @Nullable Volatility routineVolatility;
+    private final CalledFunctions called;
     private final Estimates estimates;
 
     BoundStatement(
@@ -40,11 +39,11 @@ public final class BoundStatement {
             List<Need> needs,
             List<Integer> namedOids,
             List<PolicyBinder.Key> policyKeys,
-            @Nullable Volatility routineVolatility,
+            CalledFunctions called,
             boolean namesUserTypes,
             Estimates estimates) {
         this.namesUserTypes = namesUserTypes;
-        this.routineVolatility = routineVolatility;
+        this.called = called;
         this.estimates = estimates;
         this.needs = needs;
         this.namedOids = namedOids;
@@ -79,12 +78,16 @@ public final class BoundStatement {
     }
 
     public boolean callsRoutines() {
-        return routineVolatility != null;
+        return called.routines();
+    }
+
+    public CalledFunctions called() {
+        return called;
     }
 
     /// Whether it calls a user's routine that may write.
     public boolean callsVolatileRoutines() {
-        return routineVolatility == Volatility.VOLATILE;
+        return called.volatileRoutines();
     }
 
     /// Whether its WITH clause contains INSERT, UPDATE or DELETE.
@@ -124,6 +127,7 @@ public final class BoundStatement {
                         context,
                         UnreadValue.readAll(parameters, parameterTypes, context.functions()),
                         slotCount);
+        if (called.unbatchable()) execution.goRowByRow();
         modificationsBySlot.forEach((slot, modification) ->
                 execution.set(slot, new HeldRows(modification.run(execution))));
         return execution;

@@ -153,6 +153,8 @@ record FunctionBinder(ExpressionBinder binder) {
         if (function.volatility() == Volatility.VOLATILE) {
             binder.state().noteVolatileCall();
         }
+        if (!function.definition().isBatchable())
+            binder.state().noteCalls(CalledFunctions.UNBATCHABLE);
         return switch (use) {
             case SCALAR ->
                     new Call(

@@ -90,7 +90,8 @@ public final class StatementBinder {
     }
 
     /// An expression that needs no query around it, and the slots of its executions.
-    public record Direct(Expression expression, SqlType type, int slotCount) {}
+    public record Direct(
+            Expression expression, SqlType type, int slotCount, boolean callsStableRoutines) {}
 
     /// Null if the expression has an aggregate, window or set-returning call.
     public @Nullable Direct direct(Expr expr) {
@@ -101,7 +102,10 @@ public final class StatementBinder {
                 calls.aggregates().isEmpty()
                         && calls.windows().isEmpty()
                         && calls.setCalls().isEmpty();
-        return isPlain ? new Direct(value, value.type(), state.slots.count()) : null;
+        return isPlain
+                ? new Direct(
+                        value, value.type(), state.slots.count(), state.called().stableRoutines())
+                : null;
     }
 
     public BoundProcedure procedure(Expr.FunctionCall call) {
@@ -120,7 +124,12 @@ public final class StatementBinder {
                 : value.value();
     }
 
-    /// The statement runs defaults, checks or triggers that may write.
+    /// The statement runs defaults or checks with these calls.
+    public void noteCalls(CalledFunctions called) {
+        state.noteCalls(called);
+    }
+
+    /// The statement runs triggers, which may write.
     public void noteVolatileRoutine() {
         state.noteRoutine(Volatility.VOLATILE);
     }

@@ -5,6 +5,7 @@ import io.capstan.sql.binder.TargetPlan;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
+import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.table.write.RowBatches;
@@ -58,8 +59,17 @@ final class ChangePlan implements DmlPlan {
         RowChanges changes = destination.open(execution, set == null ? List.of() : set.columns());
         changes.start(false);
         var affected = new AffectedRows(returning, execution);
-        new RowBatches(target.lockRows(execution), (WriteContext) execution.context())
-                .forEach(batch -> change(batch, execution, changes, affected));
+        var context = (WriteContext) execution.context();
+        RowCursor rows = target.lockRows(execution);
+        if (execution.isRowByRow())
+            RowBatches.rowByRow(
+                    rows, context, changes, row -> change(row, execution, changes, affected));
+        else
+            new RowBatches(rows, context)
+                    .forEach(batch -> {
+                        change(batch, execution, changes, affected);
+                        changes.endBatch();
+                    });
         return affected;
     }
 
@@ -81,7 +91,7 @@ final class ChangePlan implements DmlPlan {
             inputs.add(input);
         }
         List<@Nullable RowChange> done = changes.apply(wanted);
-        changes.endBatch();
+
         for (int i = 0; i < done.size(); i++) {
             RowChange change = done.get(i);
             if (change == null) continue;

@@ -15,6 +15,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -50,6 +51,8 @@ public final class CopyIn {
     private final List<ResultColumn> columns = new ArrayList<>();
     private final CopyOptions options;
     private final Predicate<@Nullable Object[]> wanted;
+    private final boolean rowByRow;
+    private final boolean callsStableRoutines;
     private long rowsRead;
     private long rowsWritten;
 
@@ -77,6 +80,8 @@ public final class CopyIn {
                             new ViewChanges(
                                     triggers, WriteOperation.INSERT, context, List.of(), List.of());
             positions.addAll(TargetColumns.positions(target, names));
+            rowByRow = true;
+            callsStableRoutines = false;
         } else {
             WritableTable table = TargetColumns.table(relation, context);
             target = table.stored();
@@ -88,6 +93,12 @@ public final class CopyIn {
             var _ = TargetColumns.positions(table.definition(), names);
             for (TableColumn column : CopyColumns.of(table.definition(), copy.columns()))
                 positions.add(table.definition().position(column.number()));
+            boolean usesDefaults = positions.size() < table.definition().columns().size();
+            rowByRow =
+                    table.hasBeforeTriggers()
+                            || copy.where() != null
+                            || (usesDefaults && table.called().unbatchable());
+            callsStableRoutines = table.called().stableRoutines();
         }
         for (int position : positions) {
             Column column = target.columns().get(position);
@@ -147,16 +158,30 @@ public final class CopyIn {
     private long load(SqlClient client) {
         CopyReader reader =
                 CopyReader.open(options, target.name(), columns, client, context.functions());
+        if (rowByRow && callsStableRoutines) {
+            context.view().freeze(context.memory());
+            context.view().mayReadAnyTable();
+        }
         RowChanges changes = destination.get();
-        var batches = new RowBatches(() -> nextRow(reader, changes), context);
-        changes.start(batches.isLarge());
-        batches.forEach(batch -> {
-            for (RowChange done : changes.apply(RowChange.inserting(batch)))
-                if (done != null) rowsWritten++;
-            changes.endBatch();
-        });
+        RowCursor rows = () -> nextRow(reader, changes);
+        if (rowByRow) {
+            changes.start(false);
+            RowBatches.rowByRow(rows, context, changes, row -> insert(row, changes));
+        } else {
+            var batches = new RowBatches(rows, context);
+            changes.start(batches.isLarge());
+            batches.forEach(batch -> {
+                insert(batch, changes);
+                changes.endBatch();
+            });
+        }
         context.writes().finish();
         return rowsWritten;
+    }
+
+    private void insert(List<@Nullable Object[]> rows, RowChanges changes) {
+        for (RowChange done : changes.apply(RowChange.inserting(rows)))
+            if (done != null) rowsWritten++;
     }
 
     private @Nullable Object @Nullable [] nextRow(CopyReader reader, RowChanges rules) {

@@ -91,7 +91,8 @@ final class Destination {
         boolean only = levels.isEmpty() ? name.only() : levels.getLast().readsOnlyParent();
         if (operation != WriteOperation.INSERT)
             table = only ? table.alone() : table.withDescendants();
-        if (table.runsVolatileRoutines() || table.hasBeforeTriggers()) binder.noteVolatileRoutine();
+        if (operation != WriteOperation.DELETE) binder.noteCalls(table.called());
+        if (table.hasBeforeTriggers()) binder.noteVolatileRoutine();
         var relation = new TargetRelation(table.stored(), List.copyOf(levels), List.of());
         return new Destination(
                 operation,

@@ -4,10 +4,12 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.table.write.RowChanges;
+import io.capstan.sql.table.write.TableChanges;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -58,6 +60,23 @@ final class InsertColumns {
         for (int i = 0; i < positions.length; i++)
             if (positions[i] >= 0) row[positions[i]] = values[i];
         destination.complete(row, changes, execution);
+        return row;
+    }
+
+    /// The same for the only row of VALUES into a table. Values and defaults are computed in the
+    /// order of the columns, so `currval` sees the serial column before it.
+    @Nullable Object[] rowInColumnOrder(
+            List<Expression> values, RowChanges changes, Execution execution) {
+        @Nullable Object[] row = changes.newRow();
+        @Nullable Expression[] byPosition = new Expression[row.length];
+        for (int i = 0; i < positions.length; i++)
+            if (positions[i] >= 0) byPosition[positions[i]] = values.get(i);
+        for (int position = 0; position < row.length; position++) {
+            Expression value = byPosition[position];
+            if (value != null) row[position] = value.evaluate(execution);
+            ((TableChanges) changes).applyDefault(row, position);
+        }
+        changes.complete(row);
         return row;
     }
 }

@@ -35,6 +35,7 @@ final class InsertPlan implements DmlPlan {
     private final @Nullable Projection returning;
     private final boolean onlyInserts;
     private final boolean isPlain;
+    private final boolean isOneRow;
     private final boolean returnsXmax;
 
     InsertPlan(
@@ -62,6 +63,13 @@ final class InsertPlan implements DmlPlan {
                 insert.returning().isEmpty()
                         ? null
                         : (returnsXmax ? scope.andXmax() : scope).returning(insert.returning());
+        this.isOneRow =
+                query != null
+                        && query.body() instanceof Query.Values values
+                        && query.equals(Query.of(values))
+                        && values.rows().size() == 1
+                        && source != null
+                        && source.subplan().root() instanceof SourceOperator;
         this.onlyInserts = alone && onConflict == null;
         this.isPlain =
                 onlyInserts
@@ -122,19 +130,31 @@ final class InsertPlan implements DmlPlan {
     public AffectedRows execute(Execution execution) {
         RowChanges changes = destination.open(execution, List.of());
         ConflictClause.Run upsert = onConflict == null ? null : onConflict.open(execution, changes);
-        var batches =
-                new RowBatches(newRows(execution, changes), (WriteContext) execution.context());
-        changes.start(onlyInserts && batches.isLarge());
+        var context = (WriteContext) execution.context();
         var affected = new AffectedRows(returning, returnsXmax, execution);
+        RowCursor rows = newRows(execution, changes);
+        if (execution.isRowByRow() && upsert == null) {
+            changes.start(false);
+            RowBatches.rowByRow(rows, context, changes, row -> insert(row, changes, affected));
+            return affected;
+        }
+        var batches =
+                execution.isRowByRow()
+                        ? RowBatches.single(rows, context)
+                        : new RowBatches(rows, context);
+        changes.start(onlyInserts && batches.isLarge());
         batches.forEach(batch -> {
             if (upsert != null) upsert.insert(batch, affected);
-            else {
-                for (RowChange done : changes.apply(RowChange.inserting(batch)))
-                    if (done != null) affected.add(done.result());
-            }
+            else insert(batch, changes, affected);
             changes.endBatch();
         });
         return affected;
+    }
+
+    private static void insert(
+            List<@Nullable Object[]> rows, RowChanges changes, AffectedRows affected) {
+        for (RowChange done : changes.apply(RowChange.inserting(rows)))
+            if (done != null) affected.add(done.result());
     }
 
     @Override
@@ -159,6 +179,17 @@ final class InsertPlan implements DmlPlan {
     }
 
     private RowCursor newRows(Execution execution, RowChanges changes) {
+        if (isOneRow
+                && source != null
+                && execution.isRowByRow()
+                && destination.table() != null
+                && destination.relation().views().isEmpty()) {
+            var pending = List.of(source.subplan().outputs()).iterator();
+            return () ->
+                    pending.hasNext()
+                            ? given.rowInColumnOrder(pending.next(), changes, execution)
+                            : null;
+        }
         RowCursor input =
                 source == null
                         ? RowCursor.of(List.<@Nullable Object[]>of(new Object[0]))

@@ -9,6 +9,7 @@ import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.RelationDefinition;
@@ -97,8 +98,13 @@ final class MergePlan implements DmlPlan {
     @Override
     public AffectedRows execute(Execution execution) {
         var run = new Run(execution);
-        new RowBatches(join.rows().lockRows(execution), (WriteContext) execution.context())
-                .forEach(run::merge);
+        var context = (WriteContext) execution.context();
+        RowCursor rows = join.rows().lockRows(execution);
+        var batches =
+                execution.isRowByRow()
+                        ? RowBatches.single(rows, context)
+                        : new RowBatches(rows, context);
+        batches.forEach(run::merge);
         return run.affected;
     }
 

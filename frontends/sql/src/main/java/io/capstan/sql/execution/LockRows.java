@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
@@ -47,6 +48,10 @@ public record LockRows(
                         slots,
                         memorySlot,
                         execution);
+        // Such a condition may see what the statement has done to the rows before.
+        boolean rowByRow =
+                execution.isRowByRow()
+                        && recheck.conditions().stream().anyMatch(Expressions::isVolatile);
         return new Cursor() {
             private final List<List<@Nullable Object @Nullable []>> newest = new ArrayList<>();
             private final BitSet missing = new BitSet();
@@ -66,7 +71,7 @@ public record LockRows(
             }
 
             private boolean lockBatch() {
-                if (!batch.read(remainingDemand)) {
+                if (!batch.read(rowByRow ? 1 : remainingDemand)) {
                     return false;
                 }
                 position = 0;

@@ -20,6 +20,8 @@ public final class Execution {
     private @Nullable ExecutionStatistics statistics;
     private int steps;
 
+    private boolean rowByRow;
+
     public Execution(StatementContext context, @Nullable Object[] parameters, int slotCount) {
         this.context = context;
         this.functions = context.functions();
@@ -90,5 +92,14 @@ public final class Execution {
 
     public @Nullable ExecutionStatistics statistics() {
         return statistics;
+    }
+
+    public void goRowByRow() {
+        rowByRow = true;
+    }
+
+    /// Whether a function or trigger could tell if a row were computed before the last is changed.
+    public boolean isRowByRow() {
+        return rowByRow;
     }
 }

@@ -77,6 +77,21 @@ public final class FunctionRegistry {
         definitions.add(new FunctionDefinition(swapped, volatility, strict, swapping));
     }
 
+    /// Declares that these volatile functions, as they exist so far, neither notice what else their
+    /// statement does nor have an effect that must wait for it.
+    public void batchable(String... names) {
+        List<String> declared = List.of(names);
+        definitions.replaceAll(each ->
+                declared.contains(each.name())
+                        ? new FunctionDefinition(
+                                each.signature(),
+                                each.volatility(),
+                                each.isStrict(),
+                                each.body(),
+                                true)
+                        : each);
+    }
+
     /// Gives all overloads of a function that exist so far a second name.
     public void alias(String alias, String name) {
         for (FunctionDefinition original : List.copyOf(definitions)) {
@@ -89,9 +104,7 @@ public final class FunctionRegistry {
                             declared.requiredCount(),
                             declared.isVariadic(),
                             declared.results());
-            definitions.add(
-                    new FunctionDefinition(
-                            renamed, original.volatility(), original.isStrict(), original.body()));
+            definitions.add(original.with(renamed));
         }
     }
 

@@ -63,7 +63,9 @@ public final class EmbeddedExpression extends Embedded {
     public @Nullable Object evaluate(Frame frame) {
         if (sole != null && !isBoundFor(frame)) bindDirectly(sole, frame);
         StatementBinder.Direct bound = direct;
-        if (bound == null) return evaluateQuery(frame);
+        // A STABLE routine sees what its statement sees, so a VOLATILE caller must begin one.
+        if (bound == null || (bound.callsStableRoutines() && !frame.isReadOnly()))
+            return evaluateQuery(frame);
         Object value = bound.expression().evaluate(frame.execution(bound.slotCount()));
         type = bound.type();
         return value;

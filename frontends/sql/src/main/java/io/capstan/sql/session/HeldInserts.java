@@ -2,8 +2,6 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.function.FunctionDefinition;
-import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.write.RowRules;
 import io.capstan.sql.table.write.StatementWrites;
@@ -14,8 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,18 +37,6 @@ final class HeldInserts {
 
     /// Further statements run in the ordinary way.
     private static final int MAX_PLANS = 16;
-
-    /// The volatile functions that defaults and audit rows call for each row.
-    private static final Set<String> FUNCTIONS_WITHOUT_EFFECT =
-            new TreeSet<>(
-                    List.of(
-                            "nextval",
-                            "currval",
-                            "lastval",
-                            "random",
-                            "clock_timestamp",
-                            "gen_random_uuid",
-                            "uuid_generate_v4"));
 
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
     private record Row(WritableTable table, @Nullable Object[] values) {}
@@ -89,13 +73,6 @@ final class HeldInserts {
         }
         if (rows.size() >= MAX_ROWS || heapBytes >= MAX_HEAP_BYTES) write();
         return added.size();
-    }
-
-    /// No rollback undoes `setval` or an advisory lock, and other sessions can wait for them.
-    void beforeCall(FunctionDefinition function) {
-        if (!rows.isEmpty()
-                && function.volatility() == Volatility.VOLATILE
-                && !FUNCTIONS_WITHOUT_EFFECT.contains(function.name())) write();
     }
 
     void write() {

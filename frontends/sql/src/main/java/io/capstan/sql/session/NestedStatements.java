@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each has its own writes, memory and [view][StatementView], and computes its rows before it
 /// returns. One of a VOLATILE routine sees all earlier writes of the statements around it. Under
-/// READ COMMITTED it takes a new snapshot, unless one of these is still reading; it is then also
-/// repeated by itself after a change of the schema, as [StatementRunner] repeats the outermost one.
+/// READ COMMITTED it takes a new snapshot, while these keep theirs. It is repeated by itself after
+/// a change of the schema, as [StatementRunner] repeats the outermost one.
 final class NestedStatements {
     /// After this many attempts, the statement around it gets the conflict.
     private static final int MAX_ATTEMPTS = 30;
@@ -74,13 +74,29 @@ final class NestedStatements {
                     "%s CONCURRENTLY cannot be executed from a function",
                     DdlStatements.command(ddl));
         context.deadline().check();
-        held.write();
-        if (!frame.isReadOnly()) context.publishWrites();
+        boolean wantsSnapshot = !frame.isReadOnly() && StatementPlanner.needsStore(syntax);
+        boolean isOuterReading = !context.view().needsNoSnapshot();
+        Runnable resume =
+                wantsSnapshot && isOuterReading
+                        ? context.transaction().holdSnapshot(context.view()).orElse(null)
+                        : null;
+        try {
+            held.write();
+            if (!frame.isReadOnly()) context.publishWrites();
+            return wantsSnapshot && (resume != null || !isOuterReading)
+                    ? runWithNewSnapshot(statement, frame, maxRows, rows)
+                    : attempt(statement, frame, maxRows, rows);
+        } finally {
+            if (resume != null) resume.run();
+        }
+    }
 
-        if (frame.isReadOnly()
-                || !context.view().needsNoSnapshot()
-                || !StatementPlanner.needsStore(syntax))
-            return attempt(statement, frame, maxRows, rows);
+    private RoutineSession.Outcome runWithNewSnapshot(
+            EmbeddedStatement statement,
+            Frame frame,
+            long maxRows,
+            @Nullable List<@Nullable Object[]> rows) {
+        Statement syntax = statement.syntax();
         context.transaction().beginNestedStatement();
         if (syntax instanceof Query || syntax instanceof Dml)
             return repeat(statement, frame, maxRows, rows);
@@ -103,21 +119,23 @@ final class NestedStatements {
         boolean wasRepeatable = context.beginRepeatablePart();
         try {
             for (int attempt = 1; ; attempt++) {
-                boolean isOutdated = false;
+                KvException outdated = null;
                 try {
                     return verifiedAttempt(statement, frame, maxRows, rows);
                 } catch (StatementRestart restart) {
                     if (!mayRepeat(attempt, rows))
                         throw wasRepeatable ? restart : StatementRestart.refusal();
                 } catch (KvException failure) {
-                    isOutdated = failure.kind() == KvException.Kind.EXPECTATION_FAILED;
-                    if (!isOutdated || !mayRepeat(attempt, rows)) throw failure;
+                    if (failure.kind() != KvException.Kind.EXPECTATION_FAILED
+                            || !mayRepeat(attempt, rows)) throw failure;
+                    outdated = failure;
                 }
                 state.cursors().rollbackTo(cursors);
                 state.deferredChecks().rollbackTo(checks);
                 context.routineNotices().rewind(notices);
-                if (isOutdated) transaction.recover(before);
-                else transaction.rollbackTo(before);
+                if (outdated == null) transaction.rollbackTo(before);
+                else if (context.view().needsNoSnapshot()) transaction.recover(before);
+                else if (!transaction.tolerateNewerCatalog(before)) throw outdated;
                 transaction.beginNestedStatement();
             }
         } finally {

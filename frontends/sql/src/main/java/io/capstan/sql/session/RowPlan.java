@@ -175,7 +175,10 @@ final class RowPlan implements Plan {
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
         for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         if (!onlyReads()) context.allowStaging();
-        if (callsVolatileRoutines()) context.view().freeze(context.memory());
+        if (callsVolatileRoutines()) {
+            context.view().freeze(context.memory());
+            if (bound.called().stableRoutines()) context.view().mayReadAnyTable();
+        }
         context.useRows(bound.relations());
         return bound.start(context, parameters);
     }

@@ -302,6 +302,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         if (writes != null && view.mayPublish()) writes.publish();
     }
 
+    void releaseHeldRows() {
+        if (writes != null) writes.releaseHeldRows();
+    }
+
     /// With `sharesView`, the inner statement sees what the running one sees.
     Enclosing beginNested(boolean sharesView) {
         var enclosing = new Enclosing(writes, view, accounting.beginNested());

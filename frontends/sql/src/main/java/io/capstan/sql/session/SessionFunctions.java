@@ -39,6 +39,7 @@ final class SessionFunctions {
                 TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
+                registry.batchable("nextval");
                 registerSleeps(registry.volatileResult());
                 registry.volatileResult()
                         .scalar("current_query() text", call -> context(call).activity().query());

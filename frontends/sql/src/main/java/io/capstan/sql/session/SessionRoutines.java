@@ -16,6 +16,7 @@ import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.function.TriggerCall;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.plpgsql.Program;
 import io.capstan.sql.relation.StatementContext;
@@ -61,6 +62,9 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     /// A recursion notices a cancel request or its deadline after at most this many calls.
     private static final int CALLS_PER_INTERRUPT_CHECK = 64;
 
+    /// They depend on the order of calls, but have no effect.
+    private static final List<String> SEQUENCE_READERS = List.of("currval", "lastval");
+
     private final EngineSession session;
     private final SessionContext context;
     private final NestedStatements statements;
@@ -91,8 +95,12 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         return !frames.isEmpty();
     }
 
+    /// No rollback undoes `setval` or an advisory lock, and other sessions can wait for them. So
+    /// the rows that may still fail are written first. A routine sees to that when it needs to.
     void beforeCall(FunctionDefinition function) {
-        held.beforeCall(function);
+        if (function.isBatchable() || SEQUENCE_READERS.contains(function.name())) return;
+        held.write();
+        if (!(function.body() instanceof UserRoutine.Body)) context.releaseHeldRows();
     }
 
     @Override
@@ -191,7 +199,11 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         beforeCall();
         RoutineDefinition routine = CompiledRoutines.definition(oid, names());
         RoutineOptions options = routine.options();
-        if (options.isSecurityDefiner() || !options.settings().isEmpty()) requireThread();
+        if (options.isSecurityDefiner() || !options.settings().isEmpty()) {
+            requireThread();
+            // The checks of earlier rows must not run with the routine's rights or settings.
+            context.releaseHeldRows();
+        }
         boolean mayCommit =
                 routine.isProcedure()
                         && routine.body().language() == RoutineDefinition.Language.PLPGSQL
@@ -388,7 +400,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         requireThread();
         TransactionState state = context.state();
         held.write();
-        if (!frame().isReadOnly()) context.publishWrites();
+        if (frame().isReadOnly()) context.releaseHeldRows();
+        else context.publishWrites();
         // Outside the block, so that a handler for query_canceled cannot keep a loop running.
         context.deadline().check();
         state.savepoint(SUBTRANSACTION);

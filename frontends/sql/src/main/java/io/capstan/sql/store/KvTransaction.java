@@ -41,6 +41,9 @@ public interface KvTransaction {
     /// Under READ COMMITTED, later reads use a new snapshot. No round trip.
     void beginStatement();
 
+    /// Under READ COMMITTED, keeps the present snapshot. Empty if reads have none. No round trip.
+    Optional<KvSnapshot> holdSnapshot();
+
     /// Makes the snapshot that of the commits before this millisecond. Only for a read-only
     /// transaction under snapshot isolation, before its first read. No round trip.
     default void readBefore(long unixMillis) {

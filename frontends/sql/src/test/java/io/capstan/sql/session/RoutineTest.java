@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a comparison with PostgreSQL cannot show of routines: limits, repetitions and other
 /// sessions.
@@ -88,6 +90,57 @@ class RoutineTest {
         other.execute("COMMIT");
         assertThat(waiting.join()).isEqualTo("DO");
         assertThat(db.rows("SELECT n FROM t WHERE id = 3")).containsExactly("6");
+    }
+
+    /// Creates `total()`, which waits for the returned session, writes, and then sums the rows.
+    private TestDatabase blockSumming() {
+        db.execute(
+                """
+                INSERT INTO t SELECT g, 0 FROM generate_series(2, 3) g;
+                CREATE FUNCTION total() RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+                  PERFORM pg_advisory_xact_lock(1);
+                  UPDATE t SET n = n WHERE id > 2;
+                  RETURN (SELECT sum(n) FROM t); END $$;
+                CREATE TABLE seen (inside int, outside int)\
+                """);
+        TestDatabase other = db.connect();
+        other.execute("SELECT pg_advisory_lock(1)");
+        return other;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT", "CREATE TABLE unrelated ()"})
+    void aQueryKeepsItsSnapshotWhileItsFunctionTakesNewOnes(String meanwhile) {
+        TestDatabase other = blockSumming();
+        CompletableFuture<String> waiting =
+                db.blockedOutcome(
+                        "INSERT INTO seen SELECT total(), (SELECT sum(n) FROM t) FROM t WHERE id = 1");
+        other.execute("UPDATE t SET n = 1; INSERT INTO t VALUES (4, 10)");
+        other.execute(meanwhile);
+        other.execute("SELECT pg_advisory_unlock(1)");
+        assertThat(waiting.join()).isEqualTo("INSERT 0 1");
+        assertThat(db.rows("TABLE seen")).containsExactly("13|0");
+    }
+
+    @Test
+    void aQueryStartsAgainIfItsFunctionMeetsAChangedTable() {
+        TestDatabase other = blockSumming();
+        CompletableFuture<String> waiting =
+                db.blockedOutcome("INSERT INTO seen SELECT total(), n FROM t WHERE id = 1");
+        other.execute("TRUNCATE t; INSERT INTO t VALUES (1, 7)");
+        other.execute("SELECT pg_advisory_unlock(1)");
+        assertThat(waiting.join()).isEqualTo("INSERT 0 1");
+        assertThat(db.rows("TABLE seen")).containsExactly("7|7");
+    }
+
+    @Test
+    void aStableFunctionFailsRatherThanSeeTheWritesOfItsStatement() {
+        db.execute(
+                """
+                CREATE FUNCTION fill() RETURNS void LANGUAGE sql AS 'INSERT INTO t SELECT generate_series(2, 10002)';
+                CREATE FUNCTION size() RETURNS int8 STABLE LANGUAGE sql AS 'SELECT count(*) FROM t'\
+                """);
+        assertThat(db.outcome("SELECT fill(), size()")).isEqualTo("54000");
     }
 
     @Test

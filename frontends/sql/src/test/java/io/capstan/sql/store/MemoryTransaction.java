@@ -68,6 +68,35 @@ final class MemoryTransaction implements KvTransaction {
     }
 
     @Override
+    public Optional<KvSnapshot> holdSnapshot() {
+        long held = snapshot;
+        return Optional.of(
+                new KvSnapshot() {
+                    @Override
+                    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+                        synchronized (database) {
+                            database.roundTrips++;
+                            List<@Nullable Bytes> values = new ArrayList<>();
+                            for (Bytes key : keys) {
+                                Bytes stored =
+                                        database.read(new Address(keyspace, key), held).value();
+                                values.add(
+                                        writesTo(keyspace)
+                                                .getOrDefault(key, Optional.ofNullable(stored))
+                                                .orElse(null));
+                            }
+                            return values;
+                        }
+                    }
+
+                    @Override
+                    public void resume() {
+                        snapshot = held;
+                    }
+                });
+    }
+
+    @Override
     public void beginStatement() {
         synchronized (database) {
             if (isolation == Isolation.READ_COMMITTED) snapshot = database.time;

@@ -30,6 +30,7 @@ final class GeneralFunctions {
                                         : (double) (a.context().randomLong() >>> 11) * 0x1p-53);
         registry.volatileResult().scalar("setseed(float8) void", GeneralFunctions::setSeed);
         registry.volatileResult().scalar("gen_random_uuid() uuid", a -> randomUuid(a.context()));
+        registry.batchable("random", "gen_random_uuid");
     }
 
     private static @Nullable String formatType(Arguments a) {

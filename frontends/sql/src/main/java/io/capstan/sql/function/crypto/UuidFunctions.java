@@ -27,6 +27,7 @@ final class UuidFunctions {
         registry.scalar("uuid_generate_v5(uuid, text) uuid", a -> ofName(a, "sha1", 5));
         registry.volatileResult().scalar("uuid_generate_v1() uuid", a -> ofTime(a.context()));
         registry.volatileResult().scalar("uuid_generate_v1mc() uuid", a -> ofTime(a.context()));
+        registry.batchable("uuid_generate_v1", "uuid_generate_v1mc");
     }
 
     private static UUID namespace(int number) {

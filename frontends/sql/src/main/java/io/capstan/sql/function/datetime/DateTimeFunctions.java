@@ -74,6 +74,7 @@ public final class DateTimeFunctions {
                 .scalar(
                         "clock_timestamp() timestamptz",
                         a -> DateTimes.fromUnixMicros(a.context().clockUnixMicros()));
+        stable.batchable("clock_timestamp");
     }
 
     private static void registerConstructors(FunctionRegistry registry) {

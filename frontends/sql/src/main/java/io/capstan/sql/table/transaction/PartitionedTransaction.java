@@ -8,6 +8,7 @@ import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvStaging;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
@@ -36,6 +37,27 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     @Override
     public void useSnapshot(long exported) {
         store.useSnapshot(exported);
+    }
+
+    @Override
+    public Optional<KvSnapshot> holdSnapshot() {
+        return store.holdSnapshot()
+                .map(held ->
+                        new KvSnapshot() {
+                            @Override
+                            public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+                                return held.getAll(
+                                        keyspace,
+                                        keys.stream()
+                                                .map(key -> PartitionedKeys.stored(keyspace, key))
+                                                .toList());
+                            }
+
+                            @Override
+                            public void resume() {
+                                held.resume();
+                            }
+                        });
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ final class SchemaChecks {
     private boolean everVerified;
     private boolean mayGuess = true;
     private @Nullable SqlCatalog verifiedByCommit;
+    private @Nullable SqlCatalog tolerated;
 
     SchemaChecks(Database database, KvTransaction store, Isolation isolation, TableLocks locks) {
         this.locks = locks;
@@ -70,6 +72,28 @@ final class SchemaChecks {
     void beginStatement() {
         verifiedByCommit = null;
         verifiedInStatement = false;
+    }
+
+    void resumeStatement(boolean wasVerified) {
+        verifiedInStatement = wasVerified;
+    }
+
+    /// Lets reads pass with this newer catalog, if their tables are the same in it. Null ends that.
+    void tolerate(@Nullable SqlCatalog newer) {
+        tolerated = newer;
+    }
+
+    long expectedVersion(SqlCatalog catalog) {
+        return tolerated == null
+                ? catalog.version()
+                : Math.max(catalog.version(), tolerated.version());
+    }
+
+    void requireTolerable(TableDefinition table, SqlCatalog catalog) {
+        if (tolerated != null
+                && tolerated.version() > catalog.version()
+                && !tolerated.entry(table.oid()).equals(catalog.entry(table.oid())))
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table has changed");
     }
 
     /// The tables whose definitions the transaction's writes and row locks rely on.
@@ -166,10 +190,11 @@ final class SchemaChecks {
     }
 
     private void expectCatalog(SqlCatalog catalog) {
+        long version = expectedVersion(catalog);
         store.expect(
                 database.keyspace(),
                 StorageKeys.CATALOG_VERSION,
-                catalog.version() == 0 ? null : Bytes.ofLong(catalog.version()));
+                version == 0 ? null : Bytes.ofLong(version));
     }
 
     /// For a statement that has read nothing and commits at once: lets the commit verify the

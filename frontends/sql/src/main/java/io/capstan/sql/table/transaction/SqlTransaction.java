@@ -11,6 +11,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.Collections;
@@ -157,6 +158,7 @@ public final class SqlTransaction {
     /// Starts a statement, and returns the state before it.
     public Savepoint beginStatement(boolean insideBlock) {
         inBlock = insideBlock;
+        checks.tolerate(null);
         loadsInStatement = false;
         loadsIntoEarlierStorage = false;
         optimistic = false;
@@ -200,6 +202,33 @@ public final class SqlTransaction {
         throw loadsIntoEarlierStorage
                 ? SchemaChange.conflict()
                 : new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+    }
+
+    /// Keeps the snapshot of a statement that goes on reading after such a statement. Returns what
+    /// resumes it; empty if the two can only share it.
+    public Optional<Runnable> holdSnapshot(StatementView view) {
+        if (isolation != Isolation.READ_COMMITTED) return Optional.empty();
+        verifyCatalogVersion();
+        KvSnapshot held = store.holdSnapshot().orElse(null);
+        if (held == null) return Optional.empty();
+        view.readFrom(held);
+        boolean wasVerified = checks.wasVerifiedInStatement();
+        return Optional.of(() -> {
+            held.resume();
+            checks.resumeStatement(wasVerified);
+        });
+    }
+
+    /// [#recover] while a snapshot is held. The running plans need their catalog, so it stays, and
+    /// only tables that have not changed can be used. False if a newer catalog was not the cause.
+    public boolean tolerateNewerCatalog(Savepoint beforeStatement) {
+        rollbackTo(beforeStatement);
+        store.beginStatement();
+        Bytes version = store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
+        if (schemaChange != null || Database.version(version) <= checks.expectedVersion(committed))
+            return false;
+        checks.tolerate(database.readCatalog(store, version));
+        return true;
     }
 
     /// The state before such a statement.
@@ -295,6 +324,7 @@ public final class SqlTransaction {
         useRows(table);
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
+        checks.requireTolerable(table, committed);
         if (keyspace.transactional()) return new TransactionalRows(this, table);
         if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
@@ -501,6 +531,7 @@ public final class SqlTransaction {
     public void recover(Savepoint beforeStatement) {
         List<TableVersionRow> suspects = checks.unverified();
         boolean guessed = checks.forgetGuesses();
+        checks.tolerate(null);
         reads.clear();
         rollbackTo(beforeStatement);
         store.beginStatement();

@@ -3,11 +3,14 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -27,9 +30,16 @@ import org.jspecify.annotations.Nullable;
 /// after it began: `SELECT add_row(id) FROM t` would never end. So the view of a statement that may
 /// run others is **frozen**. It keeps the earlier value of each key that is written in a table
 /// which the statement reads, and shows that value to its readers.
+///
+/// Its STABLE functions share the view, and may read any table. For them it keeps the values of all
+/// tables, up to a limit.
 public final class StatementView {
     /// A node of the tree, and the objects around its key and value.
     private static final int ENTRY_BYTES = 128;
+
+    /// With more writes to a table that nobody has read yet, it forgets that table. A STABLE
+    /// function that reads it later fails with 54000.
+    private static final int MAX_UNREAD_KEYS = 10_000;
 
     private record Earlier(Bytes key, @Nullable Bytes value) {}
 
@@ -41,6 +51,12 @@ public final class StatementView {
 
     private @Nullable StatementMemory memory;
     private boolean isReading;
+    private @Nullable KvSnapshot snapshot;
+
+    /// For tables that only STABLE functions may read: the keys written so far, or null if the
+    /// statement calls none.
+    private @Nullable Map<Integer, Integer> unreadKeyCounts;
+
     private final Set<Integer> usedTableOids = new TreeSet<>();
 
     /// For an outermost statement.
@@ -66,6 +82,18 @@ public final class StatementView {
         memory = statementMemory;
     }
 
+    /// The frozen statement calls STABLE functions.
+    public void mayReadAnyTable() {
+        isReading = true;
+        if (unreadKeyCounts == null) unreadKeyCounts = new TreeMap<>();
+    }
+
+    /// Statements inside this one are about to see, lock and change rows that are newer.
+    void readFrom(KvSnapshot held) {
+        snapshot = held;
+        if (sharesView && enclosing != null) enclosing.readFrom(held);
+    }
+
     public boolean isFrozen() {
         return earlier != null;
     }
@@ -74,7 +102,42 @@ public final class StatementView {
     public void reads(TableDefinition table) {
         uses(table);
         isReading = true;
-        if (earlier != null) earlier.computeIfAbsent(table.oid(), _ -> new TreeMap<>());
+        keepValuesOf(table);
+    }
+
+    private void keepValuesOf(TableDefinition table) {
+        if (sharesView && enclosing != null) enclosing.keepValuesOf(table);
+        if (earlier == null) return;
+        if (unreadKeyCounts != null) {
+            if (unreadKeyCounts.getOrDefault(table.oid(), 0) > MAX_UNREAD_KEYS)
+                throw SqlErrors.of(
+                                SqlState.PROGRAM_LIMIT_EXCEEDED,
+                                "a STABLE function first reads \"%s\" after its statement has written more than %s rows and index entries there",
+                                table.name(),
+                                MAX_UNREAD_KEYS)
+                        .withHint("Call the function in a statement of its own.");
+            unreadKeyCounts.remove(table.oid());
+        }
+        earlier.computeIfAbsent(table.oid(), _ -> new TreeMap<>());
+    }
+
+    private void countUnreadKeys(TableDefinition table, int count) {
+        if (earlier == null
+                || unreadKeyCounts == null
+                || !table.storage().keyspace().transactional()) return;
+        int oid = table.oid();
+        if (earlier.containsKey(oid) && !unreadKeyCounts.containsKey(oid)) return;
+        int total = Math.min(MAX_UNREAD_KEYS + 1, unreadKeyCounts.getOrDefault(oid, 0) + count);
+        unreadKeyCounts.put(oid, total);
+        if (total > MAX_UNREAD_KEYS) earlier.remove(oid);
+        else earlier.computeIfAbsent(oid, _ -> new TreeMap<>());
+    }
+
+    private List<@Nullable Bytes> inSnapshot(
+            TableDefinition table, RowStore rows, List<Bytes> keys) {
+        return snapshot != null && rows instanceof TransactionalRows && !keys.isEmpty()
+                ? snapshot.getAll(table.storage().keyspace().name(), keys)
+                : rows.getAll(keys);
     }
 
     /// The statement relies on the table's definition until it ends.
@@ -115,7 +178,7 @@ public final class StatementView {
 
     private RowStore corrected(TableDefinition table, RowStore rows) {
         NavigableMap<Bytes, Earlier> values = earlierIn(table);
-        RowStore own = values == null ? rows : new FrozenRows(table, rows, values);
+        RowStore own = values == null ? rows : new FrozenRows(this, table, rows, values);
         return sharesView && enclosing != null ? enclosing.corrected(table, own) : own;
     }
 
@@ -127,11 +190,13 @@ public final class StatementView {
     public void beforeWrite(
             TableDefinition table, Collection<Bytes> keys, SqlTransaction transaction) {
         if (enclosing != null) enclosing.beforeWrite(table, keys, transaction);
+        countUnreadKeys(table, keys.size());
         NavigableMap<Bytes, Earlier> known = earlierIn(table);
         if (known == null) return;
         List<Bytes> missing =
                 keys.stream().filter(key -> !known.containsKey(place(table, key))).toList();
-        Iterator<@Nullable Bytes> values = transaction.rows(table).getAll(missing).iterator();
+        Iterator<@Nullable Bytes> values =
+                inSnapshot(table, transaction.rows(table), missing).iterator();
         for (Bytes key : missing) {
             Bytes value = values.next();
             Objects.requireNonNull(memory)
@@ -156,11 +221,14 @@ public final class StatementView {
 
     /// Locks give the newest values, as they do after the change of another transaction.
     private record FrozenRows(
-            TableDefinition table, RowStore rows, NavigableMap<Bytes, Earlier> earlier)
+            StatementView view,
+            TableDefinition table,
+            RowStore rows,
+            NavigableMap<Bytes, Earlier> earlier)
             implements RowStore {
         @Override
         public List<@Nullable Bytes> getAll(List<Bytes> keys) {
-            List<@Nullable Bytes> values = new ArrayList<>(rows.getAll(keys));
+            List<@Nullable Bytes> values = new ArrayList<>(view.inSnapshot(table, rows, keys));
             for (int i = 0; i < keys.size() && !earlier.isEmpty(); i++) {
                 Earlier found = earlier.get(place(table, keys.get(i)));
                 if (found != null) values.set(i, found.value());

@@ -23,21 +23,46 @@ public final class RowBatches {
     /// Reads the first batch.
     public RowBatches(RowCursor source, TypeContext interrupts) {
         this(source, interrupts, MAX_ROWS);
+        readBatch();
     }
 
     /// For a statement, which can stage its writes only between two batches.
     public RowBatches(RowCursor source, WriteContext context) {
-        this(
-                source,
-                context.functions(),
-                context.stagingRows() == 0 ? MAX_ROWS : Math.min(MAX_ROWS, context.stagingRows()));
+        this(source, context.functions(), maxRows(context));
+        readBatch();
+    }
+
+    private static int maxRows(WriteContext context) {
+        return context.stagingRows() == 0 ? MAX_ROWS : Math.min(MAX_ROWS, context.stagingRows());
+    }
+
+    /// Batches of one row.
+    public static RowBatches single(RowCursor source, WriteContext context) {
+        var batches = new RowBatches(source, context.functions(), 1);
+        batches.readBatch();
+        return batches;
+    }
+
+    /// Reads each row only after the action has applied the one before to `changes`, which still
+    /// writes them in batches while no routine looks.
+    public static void rowByRow(
+            RowCursor source,
+            WriteContext context,
+            RowChanges changes,
+            Consumer<List<@Nullable Object[]>> action) {
+        var batches = new RowBatches(source, context.functions(), maxRows(context));
+        while (!batches.exhausted) {
+            changes.inSeries(() ->
+                    batches.read((@Nullable Object[] row) ->
+                            action.accept(List.<@Nullable Object[]>of(row))));
+            changes.endBatch();
+        }
     }
 
     private RowBatches(RowCursor source, TypeContext interrupts, int maxRows) {
         this.maxRows = maxRows;
         this.source = source;
         this.interrupts = interrupts;
-        readBatch();
     }
 
     /// Before [#forEach]: whether the rows fill a batch.
@@ -58,16 +83,20 @@ public final class RowBatches {
     }
 
     private void readBatch() {
-        interrupts.checkInterrupt();
         batch = new ArrayList<>();
+        read(batch::add);
+    }
+
+    private void read(Consumer<@Nullable Object[]> taker) {
+        interrupts.checkInterrupt();
         long bytes = 0;
-        while (!exhausted && batch.size() < maxRows && bytes < MAX_HEAP_BYTES) {
+        for (int rows = 0; !exhausted && rows < maxRows && bytes < MAX_HEAP_BYTES; rows++) {
             @Nullable Object[] row = source.next();
             if (row == null) {
                 exhausted = true;
                 return;
             }
-            batch.add(row);
+            taker.accept(row);
             rowCount++;
             for (Object value : row) bytes += Values.sizeBytes(value);
         }

@@ -20,6 +20,10 @@ public interface RowChanges {
     /// trigger has cancelled it.
     List<@Nullable RowChange> apply(List<RowChange> changes);
 
+    /// Runs work that computes and [applies][#apply] rows one by one. Their writes may wait until
+    /// it ends, fails, or runs a statement.
+    void inSeries(Runnable work);
+
     /// Whether this statement has already written the row with this row's key.
     default boolean hasWritten(@Nullable Object[] row) {
         return false;

@@ -51,10 +51,13 @@ public final class RowRules {
     }
 
     void applyDefaults(@Nullable Object[] row) {
-        for (int i = 0; i < row.length; i++) {
-            if (RowMarkers.DEFAULT.equals(row[i]))
-                row[i] = i < columns.size() ? defaultValue(i, row) : context.newRowId();
-        }
+        for (int i = 0; i < row.length; i++) applyDefault(row, i);
+    }
+
+    void applyDefault(@Nullable Object[] row, int position) {
+        if (RowMarkers.DEFAULT.equals(row[position]))
+            row[position] =
+                    position < columns.size() ? defaultValue(position, row) : context.newRowId();
     }
 
     /// BEFORE triggers see no values in generated columns.

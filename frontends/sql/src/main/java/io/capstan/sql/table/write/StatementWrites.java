@@ -113,8 +113,13 @@ public final class StatementWrites {
 
     /// Hands the writes so far to the transaction, for a statement that runs inside this one.
     public void publish() {
-        if (heldBack != null) heldBack.run();
+        releaseHeldRows();
         writers.values().forEach(TableWriter::publish);
+    }
+
+    /// Checks and writes the rows that wait for the end of their batch.
+    public void releaseHeldRows() {
+        if (heldBack != null) heldBack.run();
     }
 
     void flush() {

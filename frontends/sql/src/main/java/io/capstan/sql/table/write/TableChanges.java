@@ -13,7 +13,8 @@ public final class TableChanges implements RowChanges {
     private final WriteContext context;
     private final StatementWrites writes;
     private final List<RowCheck> checks;
-    private final @Nullable TriggeredChanges triggered;
+    private final WriteOperation operation;
+    private @Nullable TriggeredChanges triggered;
     private @Nullable RowRules rules;
     private @Nullable Consumer<List<@Nullable Object[]>> load;
 
@@ -29,6 +30,7 @@ public final class TableChanges implements RowChanges {
         this.context = context;
         this.writes = context.writes();
         this.checks = checks;
+        this.operation = operation;
         triggered =
                 table.hasTriggers()
                         ? new TriggeredChanges(table, operation, context, assigned, checks)
@@ -44,6 +46,10 @@ public final class TableChanges implements RowChanges {
     public void complete(@Nullable Object[] row) {
         if (triggered == null || table.stored().hasDescendants()) rules().complete(row);
         else rules().applyDefaults(row);
+    }
+
+    public void applyDefault(@Nullable Object[] row, int position) {
+        rules().applyDefault(row, position);
     }
 
     private RowRules rules() {
@@ -67,6 +73,13 @@ public final class TableChanges implements RowChanges {
         if (triggered != null) return triggered.apply(changes);
         write(changes);
         return Collections.<@Nullable RowChange>unmodifiableList(changes);
+    }
+
+    @Override
+    public void inSeries(Runnable work) {
+        if (triggered == null)
+            triggered = new TriggeredChanges(table, operation, context, List.of(), checks);
+        triggered.inSeries(work);
     }
 
     public boolean hasTriggers() {

@@ -17,7 +17,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of one part of a statement to a table that has triggers, or whose partitions or
-/// children have.
+/// children have, or whose rows are computed one by one.
 ///
 /// BEFORE triggers fire row by row, but the rows are written in batches, since each write costs a
 /// round trip. The rows so far are written early if a trigger runs a statement, which must see
@@ -36,6 +36,7 @@ final class TriggeredChanges {
             new LinkedHashMap<>();
     private List<Write> pending = new ArrayList<>();
     private final ChangeGroup group;
+    private boolean isInSeries;
 
     /// Fires the BEFORE STATEMENT triggers. `assigned` has the positions of the columns that an
     /// UPDATE names.
@@ -107,21 +108,29 @@ final class TriggeredChanges {
     /// cancelled it.
     List<@Nullable RowChange> apply(List<RowChange> changes) {
         List<@Nullable RowChange> done = new ArrayList<>(changes.size());
+        inSeries(() ->
+                changes.forEach(change -> done.add(add(change, this::admit) ? change : null)));
+        return done;
+    }
+
+    /// See [RowChanges#inSeries].
+    void inSeries(Runnable work) {
+        if (isInSeries) {
+            work.run();
+            return;
+        }
+        isInSeries = true;
         writes.holdBack(this::writePending);
         try {
-            context.functions()
-                    .routines()
-                    .callTriggers(() ->
-                            changes.forEach(
-                                    change -> done.add(add(change, this::admit) ? change : null)));
+            context.functions().routines().callTriggers(work);
         } catch (SqlException error) {
             if (error.state() != SqlState.QUERY_CANCELED) writePending();
             throw error;
         } finally {
+            isInSeries = false;
             writes.holdBack(null);
         }
         writePending();
-        return done;
     }
 
     /// Fires the BEFORE triggers of a new row, which ON CONFLICT may then leave out.

@@ -28,6 +28,7 @@ public final class ViewChanges implements RowChanges {
     private final RoutineCalls routines;
     private final ChosenTriggers triggers;
     private final List<RowCheck> checks;
+    private boolean isInSeries;
 
     /// Fires the BEFORE STATEMENT triggers. `assigned` has the positions of the columns that an
     /// UPDATE names.
@@ -71,15 +72,23 @@ public final class ViewChanges implements RowChanges {
     @Override
     public List<@Nullable RowChange> apply(List<RowChange> changes) {
         List<@Nullable RowChange> done = new ArrayList<>(changes.size());
-        // A check may read what the trigger has inserted.
-        for (List<RowChange> series :
-                checks.isEmpty() ? List.of(changes) : changes.stream().map(List::of).toList()) {
-            routines.callTriggers(() ->
-                    series.forEach(change ->
-                            done.add(triggers.fireBeforeRow(change, _ -> {}) ? change : null)));
-            for (RowCheck check : checks)
-                if (done.getLast() != null) check.afterWrite(series.getFirst());
+        for (RowChange change : changes) {
+            Runnable fire = () -> done.add(triggers.fireBeforeRow(change, _ -> {}) ? change : null);
+            // A check may read what the trigger has inserted.
+            if (isInSeries && checks.isEmpty()) fire.run();
+            else routines.callTriggers(fire);
+            for (RowCheck check : checks) if (done.getLast() != null) check.afterWrite(change);
         }
         return done;
+    }
+
+    @Override
+    public void inSeries(Runnable work) {
+        isInSeries = true;
+        try {
+            routines.callTriggers(work);
+        } finally {
+            isInSeries = false;
+        }
     }
 }

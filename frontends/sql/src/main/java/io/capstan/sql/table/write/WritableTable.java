@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.binder.CalledFunctions;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
@@ -164,9 +165,9 @@ public final class WritableTable {
         return routing;
     }
 
-    /// Whether writing a row may run statements that write.
-    public boolean runsVolatileRoutines() {
-        return expressions.callsVolatileRoutines();
+    /// What its defaults, checks and indexes call.
+    public CalledFunctions called() {
+        return expressions.called();
     }
 
     public StoredTable stored() {

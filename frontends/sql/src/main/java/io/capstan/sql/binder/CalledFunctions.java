@@ -1,0 +1,26 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.function.Volatility;
+
+/// What a statement may call, itself or through its target.
+///
+/// @param routines any that a user has defined
+/// @param unbatchable a function that can tell whether rows are processed one by one
+public record CalledFunctions(
+        boolean routines, boolean stableRoutines, boolean volatileRoutines, boolean unbatchable) {
+    static final CalledFunctions NONE = new CalledFunctions(false, false, false, false);
+    static final CalledFunctions UNBATCHABLE = new CalledFunctions(false, false, false, true);
+
+    static CalledFunctions routine(Volatility volatility) {
+        boolean isVolatile = volatility == Volatility.VOLATILE;
+        return new CalledFunctions(true, volatility == Volatility.STABLE, isVolatile, isVolatile);
+    }
+
+    CalledFunctions and(CalledFunctions other) {
+        return new CalledFunctions(
+                routines || other.routines,
+                stableRoutines || other.stableRoutines,
+                volatileRoutines || other.volatileRoutines,
+                unbatchable || other.unbatchable);
+    }
+}
