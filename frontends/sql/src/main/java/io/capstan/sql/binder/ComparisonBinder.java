@@ -243,7 +243,7 @@ record ComparisonBinder(ExpressionBinder binder) {
         }
         SlotAllocator slots = binder.state().slots;
         OptionalInt hashSlot =
-                symbol.equals(all ? "<>" : "=") && !operator.takesShapes()
+                operator.name().equals(all ? "<>" : "=") && !operator.takesShapes()
                         ? OptionalInt.of(slots.allocate())
                         : OptionalInt.empty();
         return new ArrayComparison(

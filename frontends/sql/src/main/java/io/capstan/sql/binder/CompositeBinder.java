@@ -160,12 +160,17 @@ record CompositeBinder(ExpressionBinder binder) {
     Expression subscripts(Expr last) {
         List<Expr> steps = new ArrayList<>();
         Expr base = last;
-        for (;
-                base instanceof Expr.Subscript || base instanceof Expr.Slice;
-                base = Exprs.children(base).getFirst()) {
+        Operand container = null;
+        boolean mayStartAnew = true;
+        while (container == null) {
             steps.addFirst(base);
+            base = Exprs.children(base).getFirst();
+            if (!Exprs.isSubscript(base)) container = binder.operand(base);
+            else if (mayStartAnew && Exprs.startsNewSubscripts(steps.getFirst())) {
+                container = ifSubscriptable(binder.operand(base));
+                mayStartAnew = false;
+            }
         }
-        Operand container = binder.operand(base);
         if (container.type().is(SqlType.JSONB)) {
             return jsonPath(container, steps);
         }
@@ -183,6 +188,17 @@ record CompositeBinder(ExpressionBinder binder) {
             throw cannotSubscript(container.type()).at(container.position());
         }
         return subscripts(container.value(), steps);
+    }
+
+    /// Otherwise `(a[1])[2]` means `a[1][2]`, as it does in the views of earlier releases.
+    private static @Nullable Operand ifSubscriptable(Operand value) {
+        SqlType type = value.type();
+        return type.hasElements()
+                        || type.is(SqlType.JSONB)
+                        || type.is(SqlType.NAME)
+                        || ShapePart.exists(type)
+                ? value
+                : null;
     }
 
     Expression subscripts(Expression array, List<Expr> steps) {

@@ -7,6 +7,7 @@ import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.type.Collation;
@@ -388,9 +389,16 @@ final class ExpressionPrinter {
                 bare ? "" : "(", List.of(of(row)), (bare ? "." : ").") + Identifiers.quote(name));
     }
 
+    private void container(Expr subscript) {
+        Expr container = Exprs.children(subscript).getFirst();
+        if (Exprs.startsNewSubscripts(subscript))
+            enclosed("(", List.of(of(container)), ")").write();
+        else subscripts(container);
+    }
+
     private void subscripts(Expr expr) {
         if (expr instanceof Expr.Subscript subscript) {
-            subscripts(subscript.container());
+            container(expr);
             boolean isKey =
                     isUntyped(subscript.index())
                             && meaning.values.containsKey(expr)
@@ -404,7 +412,7 @@ final class ExpressionPrinter {
                             "]")
                     .write();
         } else if (expr instanceof Expr.Slice slice) {
-            subscripts(slice.array());
+            container(expr);
             step(slice);
         } else if ((expr instanceof Expr.ColumnRef && !meaning.parameters.containsKey(expr))
                 || expr instanceof Expr.FieldAccess) of(expr).write();

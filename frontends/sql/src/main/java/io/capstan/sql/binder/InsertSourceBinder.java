@@ -54,9 +54,12 @@ record InsertSourceBinder(
                 new ExpressionBinder(
                         state, scope, rows.size() == 1 ? Clause.SINGLE_ROW_VALUES : Clause.VALUES);
         List<List<Expression>> converted = new ArrayList<>();
+        int width = -1;
         for (List<Expr> row : rows) {
-            ValuesBinder.checkLength(row.size(), rows.getFirst().size(), row);
-            converted.add(assign(row.stream().map(binder::valueOrDefault).toList()));
+            List<Operand> values = new SelectListBinder(binder).expandWithDefaults(row);
+            if (width < 0) width = values.size();
+            ValuesBinder.checkLength(values.size(), width, row);
+            converted.add(assign(values));
         }
         if (rows.size() == 1) {
             return singleRow(binder.calls(), converted.getFirst());
@@ -88,7 +91,7 @@ record InsertSourceBinder(
         return PartAssignmentBinder.checked(state.coercions, value, target.type());
     }
 
-    private List<Expression> assign(List<Operand> row) {
+    List<Expression> assign(List<Operand> row) {
         int expected = Math.max(targets.size(), written.size());
         if (row.size() > expected) {
             throw new SqlException(

@@ -12,6 +12,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.SqlType;
@@ -199,6 +200,16 @@ public final class RowScope {
                                                 state.coercions.textIfUnknown(column.operand())))
                                 .toList();
         return new Projection(NamedValue.describe(columns), NamedValue.values(columns), slots);
+    }
+
+    /// The VALUES of MERGE's INSERT. `written` is its list of columns, if it has one.
+    public List<RowExpression> insertedValues(
+            List<Expr> row, List<Column> targets, List<Name> written) {
+        ExpressionBinder binder = binder(Clause.VALUES);
+        return new InsertSourceBinder(state, binder.scope(), targets, written)
+                .assign(new SelectListBinder(binder).expandWithDefaults(row)).stream()
+                        .map(value -> new RowExpression(value, slots))
+                        .toList();
     }
 
     private ExpressionBinder binder(Clause clause) {

@@ -27,6 +27,16 @@ record SelectListBinder(ExpressionBinder binder) {
         return columns;
     }
 
+    /// A row of INSERT's VALUES, which may contain DEFAULT.
+    List<Operand> expandWithDefaults(List<Expr> exprs) {
+        List<Operand> operands = new ArrayList<>(exprs.size());
+        for (Expr expr : exprs) {
+            if (Exprs.isStar(expr)) operands.addAll(expand(List.of(expr)));
+            else operands.add(binder.valueOrDefault(expr));
+        }
+        return operands;
+    }
+
     List<Operand> expand(List<Expr> exprs) {
         List<Operand> operands = new ArrayList<>();
         for (Expr expr : exprs) {

@@ -8,7 +8,9 @@ import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
+import io.capstan.sql.plan.CandidatePlan;
 import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Query;
@@ -18,11 +20,16 @@ import java.util.List;
 /// Binds and plans one query inside an expression. If it is uncorrelated, it runs at most once per
 /// execution.
 final class SubqueryBinder {
+    /// The values of IN form an array, which indexes and shards can use. If more are expected, they
+    /// go to a hash table, which can spill.
+    private static final int MAX_EXPECTED_ARRAY_ROWS = 100_000;
+
     private final ExpressionBinder binder;
     private final BindingState state;
 
     private record Planned(
             Operator root,
+            double rows,
             List<NamedValue> columns,
             List<SlotValue> outerReferences,
             boolean isVolatile,
@@ -111,7 +118,9 @@ final class SubqueryBinder {
         Comparand left = Comparand.bind(binder, comparison.left());
         Expression result = quantified(comparison, left, planned);
         boolean isMembership = comparison.operator().equals(comparison.all() ? "<>" : "=");
-        if (!isMembership || left.fields().stream().anyMatch(field -> field.type().isUnknown()))
+        if (!isMembership
+                || usesUserOperator(comparison, left, planned)
+                || left.fields().stream().anyMatch(field -> field.type().isUnknown()))
             return result;
         Expression equal =
                 new ComparisonBinder(binder)
@@ -119,11 +128,30 @@ final class SubqueryBinder {
         return joinable(result, planned, equal, comparison.all());
     }
 
+    /// A user's `<>` need not be the opposite of any `=`.
+    private boolean usesUserOperator(
+            Expr.SubqueryComparison comparison, Comparand left, Planned planned) {
+        List<Operand> columns = planned.columnsFor(left);
+        for (int i = 0; i < columns.size(); i++) {
+            var operator =
+                    binder.scope()
+                            .namespace()
+                            .functions()
+                            .operator(
+                                    comparison.operator(),
+                                    left.fields().get(i).type(),
+                                    columns.get(i).type());
+            if (operator.definition().body() instanceof UserRoutine.Body) return true;
+        }
+        return false;
+    }
+
     private Expression quantified(
             Expr.SubqueryComparison comparison, Comparand left, Planned planned) {
         List<Operand> columns = planned.columnsFor(left);
         if (planned.outerReferences().isEmpty()
                 && columns.size() == 1
+                && planned.rows() <= MAX_EXPECTED_ARRAY_ROWS
                 && ComparisonBinder.isElementType(columns.getFirst().type())) {
             Operand column = columns.getFirst();
             Operand array =
@@ -159,7 +187,8 @@ final class SubqueryBinder {
                 state.planner
                         .subqueries()
                         .keepRows(planned.root(), NamedValue.slots(planned.columns()), kind, test);
-        return new Planned(held, planned.columns(), List.of(), false, planned.query());
+        return new Planned(
+                held, planned.rows(), planned.columns(), List.of(), false, planned.query());
     }
 
     private Planned plan(Query query) {
@@ -181,10 +210,11 @@ final class SubqueryBinder {
         WithBinder.refuseRecursion(state, mark, "within a subquery");
         LogicalQuery logical =
                 onlyExistence ? state.slots.reduceToExistence(bound.query()) : bound.query();
+        CandidatePlan plan =
+                state.planner.plan(logical, onlyExistence ? 1 : Double.POSITIVE_INFINITY);
         return new Planned(
-                state.planner
-                        .plan(logical, onlyExistence ? 1 : Double.POSITIVE_INFINITY)
-                        .operator(),
+                plan.operator(),
+                plan.rows(),
                 onlyExistence ? List.of() : bound.columns(),
                 state.outerReferences(mark),
                 logical.isVolatile(),

@@ -84,6 +84,11 @@ final class InsertPlan implements DmlPlan {
                                 query != null
                                         && isDefaultInEveryRow(
                                                 query,
+                                                Math.max(
+                                                        columns.isEmpty()
+                                                                ? 0
+                                                                : insert.columns().size(),
+                                                        valueCount()),
                                                 columns.isEmpty()
                                                         ? index
                                                         : insert.columns()
@@ -99,11 +104,21 @@ final class InsertPlan implements DmlPlan {
         return source == null ? 0 : source.columns().size();
     }
 
-    private static boolean isDefaultInEveryRow(Query query, int index) {
+    private static boolean isDefaultInEveryRow(Query query, int width, int index) {
         return query.body() instanceof Query.Values values
-                && values.rows().stream()
-                        .allMatch(row ->
-                                index < row.size() && row.get(index) instanceof Expr.Default);
+                && values.rows().stream().allMatch(row -> isDefault(row, width, index));
+    }
+
+    /// The values after a `*` are counted from the end.
+    private static boolean isDefault(List<Expr> row, int width, int index) {
+        return isDefaultBeforeStar(row, index)
+                || isDefaultBeforeStar(row.reversed(), width - 1 - index);
+    }
+
+    private static boolean isDefaultBeforeStar(List<Expr> row, int index) {
+        return index < row.size()
+                && row.get(index) instanceof Expr.Default
+                && row.subList(0, index).stream().noneMatch(Exprs::isStar);
     }
 
     @Override

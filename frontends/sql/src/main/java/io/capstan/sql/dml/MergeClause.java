@@ -5,14 +5,11 @@ import io.capstan.sql.binder.MergeJoinPlan;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.syntax.Dml;
-import io.capstan.sql.syntax.Expr;
-import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowChanges;
 import java.util.ArrayList;
@@ -30,8 +27,7 @@ final class MergeClause {
     private final @Nullable SetClause set;
     private final @Nullable InsertColumns given;
 
-    /// Null stands for DEFAULT.
-    private final List<@Nullable RowExpression> values = new ArrayList<>();
+    private final List<RowExpression> values = new ArrayList<>();
 
     MergeClause(Dml.When syntax, Destination table, MergeJoinPlan join) {
         this.syntax = syntax;
@@ -56,30 +52,16 @@ final class MergeClause {
         List<Integer> positions = TargetColumns.positions(table, insert.columns());
         if (insert.columns().stream().anyMatch(name -> !name.path().isEmpty()))
             throw SqlException.unsupported("a part of a column in the INSERT of MERGE");
-        List<Expr> row = insert.values();
-        if (row.size() > positions.size())
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "INSERT has more expressions than target columns")
-                    .at(Exprs.start(row.get(positions.size())));
-        if (row.size() < insert.columns().size())
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "INSERT has more target columns than expressions")
-                    .at(insert.columns().get(row.size()).position());
-        for (Expr value : row)
-            values.add(
-                    value instanceof Expr.Default
-                            ? null
-                            : scope.assignment(
-                                    value,
-                                    table.columns().get(positions.get(values.size())),
-                                    Clause.VALUES));
+        values.addAll(
+                scope.insertedValues(
+                        insert.values(),
+                        positions.stream().map(table.columns()::get).toList(),
+                        insert.columns()));
         return new InsertColumns(
                 destination,
-                positions.subList(0, row.size()),
+                positions.subList(0, values.size()),
                 insert.overriding(),
-                i -> row.get(i) instanceof Expr.Default);
+                i -> Constant.DEFAULT.equals(values.get(i).expression()));
     }
 
     /// Empty for DO NOTHING.
@@ -114,10 +96,7 @@ final class MergeClause {
                     Arrays.copyOf(input, destination.width()),
                     set == null ? null : set.apply(execution, input, changes));
         @Nullable Object[] row = new Object[values.size()];
-        for (int i = 0; i < row.length; i++) {
-            RowExpression value = values.get(i);
-            row[i] = value == null ? RowMarkers.DEFAULT : value.evaluate(execution, input);
-        }
+        for (int i = 0; i < row.length; i++) row[i] = values.get(i).evaluate(execution, input);
         return new RowChange(null, given.row(row, changes, execution));
     }
 }

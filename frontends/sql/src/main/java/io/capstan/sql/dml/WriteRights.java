@@ -6,6 +6,7 @@ import io.capstan.sql.binder.UpdatableView;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.Name;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.List;
@@ -42,7 +43,11 @@ record WriteRights(Destination destination, StatementBinder binder) {
     private void requireFor(Dml.MergeAction action) {
         switch (action) {
             case Dml.MergeAction.Insert insert ->
-                    requireForInsert(insert.columns(), insert.values().size());
+                    requireForInsert(
+                            insert.columns(),
+                            insert.values().stream().anyMatch(Exprs::isStar)
+                                    ? Integer.MAX_VALUE
+                                    : insert.values().size());
             case Dml.MergeAction.Update update -> requireForUpdate(update.assignments());
             case Dml.MergeAction.Delete _ -> require(SqlPrivilege.DELETE, null);
             case Dml.MergeAction.Nothing _ -> {}

@@ -35,16 +35,16 @@ public record ArrayComparison(
         if (candidates.elements().isEmpty()) {
             return all;
         }
-        if (value == null) {
+        if (value == null && operator.isStrict()) {
             return null;
         }
-        return hashSlot.isPresent()
+        return hashSlot.isPresent() && value != null
                 ? probe(value, candidates, execution)
                 : compareEach(value, candidates, execution);
     }
 
     private @Nullable Boolean compareEach(
-            Object value, ArrayValue candidates, Execution execution) {
+            @Nullable Object value, ArrayValue candidates, Execution execution) {
         boolean sawNull = false;
         for (Object candidate : candidates.elements()) {
             execution.step();

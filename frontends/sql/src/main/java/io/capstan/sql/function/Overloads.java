@@ -25,7 +25,29 @@ final class Overloads {
         for (FunctionDefinition overload : overloads) {
             if (isExact(overload.signature(), assumed)) return List.of(overload);
         }
-        return new Overloads(overloads, arguments).narrow();
+        List<FunctionDefinition> best = new Overloads(overloads, arguments).narrow();
+        return best.size() > 1 && arguments.stream().allMatch(SqlType::isUnknown)
+                ? asInEarlierReleases(best)
+                : best;
+    }
+
+    /// PostgreSQL finds these calls ambiguous. Capstan accepted them before it had MAC addresses
+    /// and geometric types.
+    private static List<FunctionDefinition> asInEarlierReleases(
+            List<FunctionDefinition> ambiguous) {
+        for (FunctionDefinition each : ambiguous) {
+            boolean wasChosen =
+                    switch (each.name()) {
+                        case "trunc" -> isExact(each.signature(), List.of(SqlType.FLOAT8));
+                        case "?|" ->
+                                isExact(
+                                        each.signature(),
+                                        List.of(SqlType.JSONB, SqlType.TEXT.array()));
+                        default -> false;
+                    };
+            if (wasChosen && !(each.body() instanceof UserRoutine.Body)) return List.of(each);
+        }
+        return ambiguous;
     }
 
     private List<FunctionDefinition> narrow() {

@@ -171,11 +171,7 @@ final class DmlGrammar {
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
                     .at(Exprs.start(value));
-        if (row.fields().stream()
-                .anyMatch(field ->
-                        field instanceof Expr.Star
-                                || (field instanceof Expr.FieldAccess access
-                                        && access.field() == null))) {
+        if (row.fields().stream().anyMatch(Exprs::isStar)) {
             // Only the binder knows how many values a star stands for.
             List<SelectItem> items =
                     row.fields().stream()

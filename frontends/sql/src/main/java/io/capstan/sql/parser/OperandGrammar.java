@@ -1,6 +1,7 @@
 package io.capstan.sql.parser;
 
 import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
 import java.util.ArrayList;
@@ -147,6 +148,7 @@ final class OperandGrammar {
     /// Any number of `.field` and `[index]`.
     private static Expr selections(Tokens in, Expr base) {
         Expr result = base;
+        boolean afterParenthesis = Exprs.isSubscript(base);
         while (in.at(".") || in.at("[")) {
             in.nesting().addParent();
             if (in.accept(".", "*")) {
@@ -155,21 +157,22 @@ final class OperandGrammar {
             result =
                     in.accept(".")
                             ? new Expr.FieldAccess(result, NameGrammar.label(in), base.position())
-                            : subscript(in, result);
+                            : subscript(in, result, afterParenthesis);
+            afterParenthesis = false;
         }
         return result;
     }
 
-    private static Expr subscript(Tokens in, Expr container) {
+    private static Expr subscript(Tokens in, Expr container, boolean afterParenthesis) {
         in.expect("[");
         Expr lower = in.at(":") ? null : ExpressionGrammar.expression(in);
         if (lower != null && in.accept("]")) {
-            return new Expr.Subscript(container, lower, container.position());
+            return new Expr.Subscript(container, lower, afterParenthesis, container.position());
         }
         in.expect(":");
         Expr upper = in.at("]") ? null : ExpressionGrammar.expression(in);
         in.expect("]");
-        return new Expr.Slice(container, lower, upper, container.position());
+        return new Expr.Slice(container, lower, upper, afterParenthesis, container.position());
     }
 
     private static Expr array(Tokens in, int position) {

@@ -22,10 +22,11 @@ final class TargetPathGrammar {
                     before, in.accept("*") ? null : NameGrammar.label(in), position);
         in.expect("[");
         Expr lower = in.at(":") ? null : ExpressionGrammar.expression(in);
-        if (lower != null && in.accept("]")) return new Expr.Subscript(before, lower, position);
+        if (lower != null && in.accept("]"))
+            return new Expr.Subscript(before, lower, false, position);
         in.expect(":");
         Expr upper = in.at("]") ? null : ExpressionGrammar.expression(in);
         in.expect("]");
-        return new Expr.Slice(before, lower, upper, position);
+        return new Expr.Slice(before, lower, upper, false, position);
     }
 }

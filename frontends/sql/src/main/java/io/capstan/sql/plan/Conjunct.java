@@ -52,7 +52,8 @@ public final class Conjunct {
         List<Expression> expensive = new ArrayList<>();
         for (Conjunct condition : conditions) {
             boolean late = condition.isVolatile || !condition.subqueries.isEmpty();
-            (late ? expensive : cheap).add(condition.expression);
+            if (late) expensive.add(condition.expression);
+            else ConditionOrder.insert(condition.expression, cheap);
         }
         cheap.addAll(expensive);
         return cheap;
@@ -94,7 +95,8 @@ public final class Conjunct {
                             && test.negated()
                             && !test.operand().type().is(SqlType.RECORD)
                             && isNull(test.operand(), nullSlots);
-            case ArrayComparison any -> !any.all() && isNull(any.left(), nullSlots);
+            case ArrayComparison any ->
+                    !any.all() && any.operator().isStrict() && isNull(any.left(), nullSlots);
             default -> isNull(expression, nullSlots);
         };
     }

@@ -66,6 +66,8 @@ final class Restrictions {
         } else if (expression instanceof LogicalExpression.Is test
                 && test.expected() == null
                 && !test.negated()
+                // A row of nulls IS NULL too, but has another key.
+                && !test.operand().type().is(SqlType.RECORD)
                 && isColumn(test.operand())) {
             addEquality(new KeyValues.Null(), condition, true);
         } else if (expression instanceof LogicalExpression.Or or) {

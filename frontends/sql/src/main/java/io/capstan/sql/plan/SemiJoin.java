@@ -68,8 +68,14 @@ record SemiJoin(Source source, JoinType type, List<Conjunct> on) {
                         .map(Columns::plain)
                         .allMatch(column ->
                                 column != null
-                                        && (isNeverNull(column.slot(), inner)
+                                        && (isNeverNullInResult(column.slot(), inner)
                                                 || isNeverNull(column.slot(), outer)));
+    }
+
+    /// A grouping set has nulls for the keys that it leaves out.
+    private static boolean isNeverNullInResult(int slot, LogicalQuery query) {
+        return (query.grouping() == null || query.grouping().sets().isEmpty())
+                && isNeverNull(slot, query);
     }
 
     private static boolean isNeverNull(int slot, LogicalQuery query) {
@@ -84,11 +90,8 @@ record SemiJoin(Source source, JoinType type, List<Conjunct> on) {
         return switch (source) {
             case Source.Stored table ->
                     table.slots().get(slot)
-                            && table.table()
-                                    .columns()
-                                    .get(slot - table.columns().getFirst().slot())
-                                    .notNull();
-            case Source.Derived derived -> isNeverNull(slot, derived.query());
+                            && table.table().isNeverNull(slot - table.columns().getFirst().slot());
+            case Source.Derived derived -> isNeverNullInResult(slot, derived.query());
             case Source.Fixed _ -> false;
             case Source.Join join ->
                     (join.kind() != Source.JoinKind.FULL && isNeverNull(slot, join.left()))

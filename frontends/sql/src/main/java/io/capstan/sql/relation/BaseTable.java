@@ -44,6 +44,11 @@ public non-sealed interface BaseTable extends Relation {
         return false;
     }
 
+    /// A child can drop the NOT NULL that it has inherited.
+    default boolean isNeverNull(int position) {
+        return columns().get(position).notNull() && !hasDescendants();
+    }
+
     /// The `ctid` of the row with this primary key.
     default Bytes tidOf(@Nullable Object[] row) {
         throw SqlException.unsupported("ctid of \"" + name() + "\"");

@@ -41,10 +41,7 @@ public final class EmbeddedExpression extends Embedded {
                 || select.having() != null
                 || !select.windows().isEmpty()) return null;
         Expr expr = select.items().getFirst().expr();
-        boolean expands =
-                expr instanceof Expr.Star
-                        || (expr instanceof Expr.FieldAccess access && access.field() == null);
-        return expands || hasSubquery(expr) ? null : expr;
+        return Exprs.isStar(expr) || hasSubquery(expr) ? null : expr;
     }
 
     private static boolean hasSubquery(Expr expr) {

@@ -47,11 +47,18 @@ public sealed interface Expr {
     /// `(row).field`; the field is null in `(row).*`.
     record FieldAccess(Expr row, @Nullable String field, int position) implements Expr {}
 
-    /// `container[index]`.
-    record Subscript(Expr container, Expr index, int position) implements Expr {}
+    /// `container[index]`. `afterParenthesis` tells `(a[1])[2]` from `a[1][2]`, which has two
+    /// dimensions.
+    record Subscript(Expr container, Expr index, boolean afterParenthesis, int position)
+            implements Expr {}
 
     /// `array[lower:upper]`.
-    record Slice(Expr array, @Nullable Expr lower, @Nullable Expr upper, int position)
+    record Slice(
+            Expr array,
+            @Nullable Expr lower,
+            @Nullable Expr upper,
+            boolean afterParenthesis,
+            int position)
             implements Expr {}
 
     /// A prefix operator.

@@ -107,4 +107,20 @@ public final class Exprs {
             list.add(expr);
         }
     }
+
+    /// Whether it is `*`, `t.*` or `(row).*`, which stand for several values in a list.
+    public static boolean isStar(Expr expr) {
+        return expr instanceof Expr.Star
+                || (expr instanceof Expr.FieldAccess access && access.field() == null);
+    }
+
+    public static boolean isSubscript(Expr expr) {
+        return expr instanceof Expr.Subscript || expr instanceof Expr.Slice;
+    }
+
+    /// Whether it is a subscript of the result of other subscripts, as in `(a[1])[2]`.
+    public static boolean startsNewSubscripts(Expr expr) {
+        return (expr instanceof Expr.Subscript one && one.afterParenthesis())
+                || (expr instanceof Expr.Slice slice && slice.afterParenthesis());
+    }
 }

@@ -256,6 +256,12 @@ public final class StoredTable
     }
 
     @Override
+    public boolean isNeverNull(int position) {
+        return columns().get(position).notNull()
+                && (!hasDescendants() || definition().isPartitioned());
+    }
+
+    @Override
     public boolean hasDescendants() {
         return tree != null;
     }

@@ -33,9 +33,10 @@ final class ExprPrinter {
                     container(e.row())
                             + "."
                             + (e.field() == null ? "*" : Identifiers.quote(e.field()));
-            case Expr.Subscript e -> container(e.container()) + "[" + print(e.index()) + "]";
+            case Expr.Subscript e ->
+                    container(e.container(), e.afterParenthesis()) + "[" + print(e.index()) + "]";
             case Expr.Slice e ->
-                    container(e.array())
+                    container(e.array(), e.afterParenthesis())
                             + "["
                             + clause("", e.lower())
                             + ":"
@@ -194,6 +195,10 @@ final class ExprPrinter {
                         || expr instanceof Expr.Slice
                         || expr instanceof Expr.FieldAccess;
         return selection ? print(expr) : "(" + print(expr) + ")";
+    }
+
+    private static String container(Expr expr, boolean enclosed) {
+        return enclosed ? "(" + print(expr) + ")" : container(expr);
     }
 
     private static String infix(Expr left, String operator, String right) {

@@ -49,3 +49,8 @@ CREATE TABLE w (a int, b int); ALTER TABLE w ALTER a TYPE int8 USING b, ALTER b 
 
 -- On the outer side of a join, a row of only NULLs from a function or materialized query counts as no row.
 WITH b AS MATERIALIZED (SELECT NULL::int) SELECT count(b) FROM (SELECT) a LEFT JOIN b ON true -- [[0]]
+
+-- Earlier releases accepted these.
+SELECT trunc('1.5') -- [[1]]
+SELECT '{"a": 1}' ?| '{a}' -- [[t]]
+SELECT (a[1])[2] FROM (SELECT '{{1,2}}'::int[] a) s -- [[2]]

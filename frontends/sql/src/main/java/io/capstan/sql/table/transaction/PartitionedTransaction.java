@@ -46,11 +46,7 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
                         new KvSnapshot() {
                             @Override
                             public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
-                                return held.getAll(
-                                        keyspace,
-                                        keys.stream()
-                                                .map(key -> PartitionedKeys.stored(keyspace, key))
-                                                .toList());
+                                return held.getAll(keyspace, stored(keyspace, keys));
                             }
 
                             @Override

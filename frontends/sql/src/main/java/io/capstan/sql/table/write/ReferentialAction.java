@@ -57,7 +57,7 @@ record ReferentialAction(
                         context,
                         deletes ? List.of() : assigned(declaring),
                         List.of());
-        RowRules rules = context.writes().writer(child).rules();
+        RowRules rules = context.writes().writer(named).rules();
         RowStore rows = context.transaction().rows(link.child());
         new KvCursor(rows::scan, link.childEntries(oldKey, KvCursor.MAX_PAGE_ROWS))
                 .forEachPage(entries -> {
@@ -69,8 +69,11 @@ record ReferentialAction(
                                         show.apply(row),
                                         deletes
                                                 ? null
-                                                : show.apply(
-                                                        changed(row, rules, context.functions()))));
+                                                : changed(
+                                                        show.apply(row),
+                                                        named.definition(),
+                                                        rules,
+                                                        context.functions())));
                     var _ = target.apply(changes);
                     target.endBatch();
                 });
@@ -90,12 +93,13 @@ record ReferentialAction(
     private List<Integer> assigned(TableDefinition table) {
         return link.key().columns().stream()
                 .filter(this::sets)
-                .map(number ->
-                        table.position(
-                                table.column(link.child().column(number).name())
-                                        .orElseThrow()
-                                        .number()))
+                .map(number -> positionIn(table, number))
                 .toList();
+    }
+
+    private int positionIn(TableDefinition table, int childColumn) {
+        return table.position(
+                table.column(link.child().column(childColumn).name()).orElseThrow().number());
     }
 
     private boolean sets(int column) {
@@ -119,11 +123,12 @@ record ReferentialAction(
         return children;
     }
 
-    private @Nullable Object[] changed(@Nullable Object[] row, RowRules rules, TypeContext types) {
+    private @Nullable Object[] changed(
+            @Nullable Object[] row, TableDefinition table, RowRules rules, TypeContext types) {
         @Nullable Object[] changed = row.clone();
         for (int i = 0; i < oldKey.length; i++)
             if (sets(link.key().columns().get(i)))
-                changed[link.child().position(link.key().columns().get(i))] = newValue(i, types);
+                changed[positionIn(table, link.key().columns().get(i))] = newValue(i, types);
         rules.complete(changed);
         return changed;
     }
