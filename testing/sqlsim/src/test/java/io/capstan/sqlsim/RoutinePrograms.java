@@ -1,0 +1,118 @@
+package io.capstan.sqlsim;
+
+import io.capstan.core.random.Randomness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Generates programs for one session in which routines, triggers and constraints meet.
+///
+/// No result may depend on the order in which a table is scanned. So only statements over VALUES or
+/// a series call routines that can tell, and UPDATE's and DELETE's triggers commute.
+final class RoutinePrograms {
+    private static final int LENGTH = 40;
+    private static final Pattern RULE = Pattern.compile("<(\\w+)>|#");
+
+    private static final String SCHEMA =
+            """
+            drop schema if exists s cascade
+            create schema s
+            set search_path = s
+            create table t (k int primary key, v int, w int)
+            create index on t (v)
+            create table child (k int references t <action>, v int)
+            create table log (k int, v int, w int)
+            create table counter (k int primary key, n int)
+            insert into counter values (1, 0)
+            create function fresh() returns int language sql as 'select (<read>) % 50'
+            create function steady() returns int stable language sql as 'select (<read>) % 50'
+            create function bump() returns int language plpgsql as $$ begin update counter set n = n + 1; return <reader>; end $$
+            create function attempt(x int) returns int language plpgsql as $$ begin insert into log values (x); return 6 / (<reader> % 3); exception when division_by_zero then return <reader>; end $$
+            create function on_insert() returns trigger language plpgsql as $$ begin <step>; <step>; return new; end $$
+            create function on_change() returns trigger language plpgsql as $$ begin insert into log values (old.*); return coalesce(new, old); end $$
+            alter table t alter w set default <value>
+            alter table t add check (<check>)
+            create trigger a <timing> insert on t for each row execute function on_insert()
+            create trigger b <timing> update or delete on t for each row execute function on_change()
+            """;
+
+    private static final String STATEMENTS =
+            """
+            insert into t values (#, <value>), (# + 20, <value>) returning *, <value>
+            insert into t values (# + 40, <value>, <value>) returning *
+            insert into t select g * 20 + #, <value> from generate_series(0, 3) g where <value> <> # returning *
+            insert into t values (#, <value>), (# + 20, <value>) on conflict do nothing returning *
+            insert into t values (#, <value>), (# + 20, <value>) on conflict (k) do update set v = <value> returning *
+            merge into t using (values (#)) s (k) on s.k = t.k when matched then update set v = <value> when not matched then insert values (s.k, <value>)
+            insert into log select g, <value>, (<read>) from generate_series(1, 3) g returning *
+            insert into child select k, steady() from t where k % 5 = # % 5
+            update t set v = <value> where k = # returning *, <value>
+            update t set v = steady() where v < #
+            update t set k = k + 100 where k = #
+            delete from t where k % 3 = # % 3
+            select <value>, <value>, (<read>) from generate_series(1, 2)
+            select sum(bump()), sum(steady()) from t where k < #
+            do $$ begin for i in 1..2 loop insert into log values (i, <value>); end loop; end $$
+            do $$ begin insert into t values (#, <value>), (#, <value>); exception when integrity_constraint_violation then perform bump(); end $$
+            """;
+
+    private static final Map<String, List<String>> RULES =
+            Map.of(
+                    "statement", STATEMENTS.lines().toList(),
+                    "action",
+                            List.of(
+                                    "on delete cascade on update cascade",
+                                    "on delete set null",
+                                    "on delete cascade deferrable initially deferred"),
+                    "timing", List.of("before", "after"),
+                    "check", List.of("v <> #", "k < 60 or v <> steady() + #", "w <> #"),
+                    "read",
+                            List.of(
+                                    "select count(*) from t",
+                                    "select coalesce(max(v), 0) + 1 from t",
+                                    "select count(*) from t where v > #",
+                                    "select count(*) from log",
+                                    "select n from counter where k = 1"),
+                    "reader", List.of("fresh()", "steady()", "(<read>)"),
+                    "value", List.of("#", "fresh()", "steady()", "bump()", "attempt(#)"),
+                    "step",
+                            List.of(
+                                    "null",
+                                    "new.v := <value>",
+                                    "new.w := <reader>",
+                                    "insert into log values (new.*)",
+                                    "if <reader> % 7 = 3 then return null; end if",
+                                    "if <reader> = # then raise 'refused'; end if"));
+
+    private final Randomness random;
+
+    RoutinePrograms(Randomness random) {
+        this.random = random;
+    }
+
+    List<String> next() {
+        List<String> program = new ArrayList<>(SCHEMA.lines().map(this::expand).toList());
+        for (int i = 0; i < LENGTH; i++) program.add(expand("<statement>"));
+        program.addAll(
+                List.of(
+                        "table t order by k",
+                        "table child order by k, v",
+                        "table log order by k, v, w",
+                        "table counter"));
+        return program;
+    }
+
+    private String expand(String text) {
+        return RULE.matcher(text)
+                .replaceAll(found -> {
+                    List<String> choices =
+                            found.group(1) == null ? null : RULES.get(found.group(1));
+                    return choices == null
+                            ? "" + random.below(20)
+                            : Matcher.quoteReplacement(
+                                    expand(choices.get(random.below(choices.size()))));
+                });
+    }
+}

@@ -1,0 +1,83 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.capstan.core.random.Randomness;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs [RoutinePrograms] on three nodes and on PostgreSQL. `capstan.rounds` multiplies their
+/// number, and `capstan.programs.seed` names the first.
+@Tag("slow")
+class RoutineProgramsTest extends SimulatedSqlCases {
+    private static final long FIRST_SEED = Long.getLong("capstan.programs.seed", 1);
+    private static final int COUNT = 4 * Integer.getInteger("capstan.rounds", 1);
+
+    @Test
+    void programsGetTheAnswersOfPostgres() throws Exception {
+        assumeTrue(
+                ReferencePostgres.isInstalled() || System.getenv("CI") != null,
+                "PostgreSQL is not installed");
+        SqlConnection session = connect(1);
+        List<String> differences = new ArrayList<>();
+        try (var postgres = new ReferencePostgres()) {
+            ReferencePostgres.Session reference = postgres.connect();
+            for (long seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
+                run(
+                        session,
+                        "set capstan.staging_threshold = " + (seed % 2 == 0 ? 3 : 100_000),
+                        "set default_transaction_isolation = '"
+                                + (seed % 3 == 0 ? "serializable" : "read committed")
+                                + "'");
+                List<String> program = new RoutinePrograms(new Randomness(seed)).next();
+                for (int i = 0; i < program.size(); i++) {
+                    String expected = reference.run(program.get(i));
+                    assertThat(expected).as(program.get(i)).doesNotMatch("42...");
+                    String actual = answer(new SentStatement(session, program.get(i)));
+                    if (actual.equals(expected)) continue;
+                    differences.add(
+                            "%s\nseed %s: %s instead of %s\n"
+                                    .formatted(
+                                            String.join(";\n", program.subList(0, i + 1)),
+                                            seed,
+                                            actual,
+                                            expected));
+                    break;
+                }
+            }
+        }
+        assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void aQueryDoesNotSeeTheNewerRowsThatItsFunctionLocksAndChanges() {
+        SqlConnection one = connect(1);
+        SqlConnection two = connect(2);
+        run(
+                one,
+                "create table t (k int primary key, v int)",
+                "create index on t (v)",
+                "insert into t values (1, 1), (2, 1), (3, 1)",
+                "create function total() returns int language sql as 'select from t for update; update t set v = v + 1 where k > 2; select sum(v) from t'",
+                "begin",
+                "update t set v = 10",
+                "insert into t values (4, 10)");
+        var query =
+                new SentStatement(
+                        two,
+                        "select total(), (select v from t where k = 2), (select sum(v) from t), (select count(*) from t where v = 10)");
+        pass(1);
+        run(one, "commit");
+
+        assertThat(answer(query)).isEqualTo("[[42, 1, 3, 0]]");
+    }
+
+    private String answer(SentStatement statement) {
+        world.runUntil(statement::isAnswered, 60 * SECOND_NANOS);
+        return statement.answer();
+    }
+}
