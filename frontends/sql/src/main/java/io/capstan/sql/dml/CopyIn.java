@@ -51,7 +51,7 @@ public final class CopyIn {
     private final List<ResultColumn> columns = new ArrayList<>();
     private final CopyOptions options;
     private final Predicate<@Nullable Object[]> wanted;
-    private final boolean rowByRow;
+    private boolean rowByRow;
     private final boolean callsStableRoutines;
     private long rowsRead;
     private long rowsWritten;
@@ -94,10 +94,8 @@ public final class CopyIn {
             for (TableColumn column : CopyColumns.of(table.definition(), copy.columns()))
                 positions.add(table.definition().position(column.number()));
             boolean usesDefaults = positions.size() < table.definition().columns().size();
-            rowByRow =
-                    table.hasBeforeTriggers()
-                            || copy.where() != null
-                            || (usesDefaults && table.called().unbatchable());
+            rowByRow = table.hasBeforeTriggers() || (usesDefaults && table.called().unbatchable());
+
             callsStableRoutines = table.called().stableRoutines();
         }
         for (int position : positions) {
@@ -130,6 +128,7 @@ public final class CopyIn {
         RowExpression condition =
                 binder.scope(target.name(), target.columns()).condition(where, Clause.COPY_WHERE);
         Execution execution = binder.finish().start(context, new Object[0]);
+        rowByRow |= execution.isRowByRow();
         return row -> Objects.equals(condition.evaluate(execution, row), true);
     }
 

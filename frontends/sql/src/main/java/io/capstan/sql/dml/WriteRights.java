@@ -58,8 +58,9 @@ record WriteRights(Destination destination, StatementBinder binder) {
         require(
                 SqlPrivilege.INSERT,
                 () ->
-                        TargetColumns.positions(destination.relation().named(), columns)
-                                .subList(0, values));
+                        TargetColumns.positions(destination.relation().named(), columns).stream()
+                                .limit(values)
+                                .toList());
     }
 
     private void requireForUpdate(List<Dml.Assignment> assignments) {

@@ -38,7 +38,7 @@ public record ArrayComparison(
         if (value == null && operator.isStrict()) {
             return null;
         }
-        return hashSlot.isPresent() && value != null
+        return (hashSlot.isPresent() && value != null)
                 ? probe(value, candidates, execution)
                 : compareEach(value, candidates, execution);
     }
