@@ -25,7 +25,7 @@ public final class RowExpiries {
     public static Result read(Result result, WireReader in) {
         List<Row> rows = new ArrayList<>();
         for (Row row : rowsOf(result)) rows.add(row.withExpiry(new HybridTime(in.varint())));
-        if (rows.stream().noneMatch(Row::expires))
+        if (rows.stream().noneMatch(Row::hasOwnExpiry))
             throw new MalformedDataException("expiry times of a result in which no row expires");
         return withRows(result, rows);
     }
