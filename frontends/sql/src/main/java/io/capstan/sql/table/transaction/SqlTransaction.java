@@ -76,6 +76,7 @@ public final class SqlTransaction {
     private boolean hasUnlockedRow;
     private boolean readsThePast;
     private boolean isDump;
+    private int heldSnapshots;
     private boolean changesOnlyRelations;
 
     /// The catalog with which the running schema statement has begun; null if none runs.
@@ -185,7 +186,10 @@ public final class SqlTransaction {
     /// It is done before a statement, because one that loads rows could not start again.
     private void followOtherSchemaChanges() {
         if (schemaChange == null || !catalogLock.isShared()) return;
-        if (editBase == null) adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+        if (heldSnapshots > 0)
+            tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+        else if (editBase == null)
+            adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
         checks.catalogLocked();
     }
 
@@ -212,8 +216,10 @@ public final class SqlTransaction {
         KvSnapshot held = store.holdSnapshot().orElse(null);
         if (held == null) return Optional.empty();
         view.readFrom(held);
+        heldSnapshots++;
         boolean wasVerified = checks.wasVerifiedInStatement();
         return Optional.of(() -> {
+            heldSnapshots--;
             held.resume();
             checks.resumeStatement(wasVerified);
         });
@@ -224,9 +230,11 @@ public final class SqlTransaction {
     public boolean tolerateNewerCatalog(Savepoint beforeStatement) {
         rollbackTo(beforeStatement);
         store.beginStatement();
-        Bytes version = store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
-        if (schemaChange != null || Database.version(version) <= checks.expectedVersion(committed))
-            return false;
+        return tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+    }
+
+    private boolean tolerate(@Nullable Bytes version) {
+        if (Database.version(version) <= checks.expectedVersion(committed)) return false;
         checks.tolerate(database.readCatalog(store, version));
         return true;
     }
