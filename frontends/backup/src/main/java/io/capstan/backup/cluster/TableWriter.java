@@ -7,9 +7,11 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.cell.Cells;
+import io.capstan.core.cell.RowRoom;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.crdt.CrdtUpdate;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestLimits;
@@ -27,6 +29,9 @@ public final class TableWriter {
     private final boolean mergesUpdates;
     private final boolean hasCells;
 
+    /// Batches and concurrent writes can leave a row larger than an ordinary write may make it.
+    private final Bytes room;
+
     /// What keeps the table's ttl from a value that was saved without an expiry.
     private final Expiry never;
 
@@ -41,6 +46,10 @@ public final class TableWriter {
         keepsSiblings = conflict != ConflictRule.LWW;
         mergesUpdates = conflict == ConflictRule.CRDT;
         hasCells = conflict == ConflictRule.CELLS;
+        room =
+                hasCells && Snapshot.clusterVersion(client) >= Feature.PROMISED_CELLS.since()
+                        ? RowRoom.PROMISED
+                        : Bytes.EMPTY;
         boolean hasTtl = table.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
         never = hasTtl ? new Expiry.At(HybridTime.MAX) : Expiry.NONE;
         BlockWriter.Sender sender =
@@ -59,7 +68,7 @@ public final class TableWriter {
             for (SavedRow.Value value : wanted.values())
                 for (Bytes part :
                         Cells.decode(value.bytes()).encodeInParts(RequestLimits.MAX_VALUE_BYTES))
-                    blocks.add(new Mutation.Put(key, part));
+                    blocks.add(new Mutation.Put(key, part, room));
             return;
         }
         Bytes context =
