@@ -1,5 +1,9 @@
 package io.capstan.server.security;
 
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.table.transaction.StoredSettings;
+import io.capstan.sql.table.transaction.DatabaseAccess;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -46,7 +50,7 @@ public final class SqlFeedGrants {
     /// Storage that was given up stays for a minute, so that its feed can reach its end.
     private record Owner(String grantName, int tableOid, SqlCatalog catalog, long seenNanos) {}
 
-    private record Copy(Map<Storage, Owner> owners, SqlCatalog catalog, long readNanos) {}
+    private record Copy(Map<Storage, Owner> owners, AccessList access, SqlCatalog catalog, long readNanos) {}
 
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
@@ -76,8 +80,10 @@ public final class SqlFeedGrants {
         if (readsByName && isCatalog(keyspace, keys)) return Optional.empty();
         Copy copy = copyOf(database);
         if (copy == null) return unknownTable();
-        if (!readsByName
-                && !FeedRights.of(user, roles.get(), database, copy.catalog()).maySelectAny())
+        FeedRights inDatabase = FeedRights.of(user, roles.get(), database, copy.access(), copy.catalog());
+if (!inDatabase.rights().mayConnect())
+return denied("user " + user + " may not connect to database " + database + "; its owner can run: GRANT CONNECT ON DATABASE " + Identifiers.quote(database) + " TO " + Identifiers.quote(user));
+if (!readsByName && !inDatabase.maySelectAny())
             return denied(
                     "user "
                             + user
@@ -95,7 +101,7 @@ public final class SqlFeedGrants {
                         user,
                         roles.get(),
                         database,
-                        copy.catalog().entry(owner.tableOid()).isPresent()
+                        copy.access(), copy.catalog().entry(owner.tableOid()).isPresent()
                                 ? copy.catalog()
                                 : owner.catalog());
         if (rights.isLimitedByPolicies(owner.tableOid()))
@@ -163,15 +169,9 @@ public final class SqlFeedGrants {
         long now = System.nanoTime();
         try {
             String main = KeyspaceNames.ofDatabase(database);
-            Map<Bytes, Bytes> rows = new TreeMap<>();
-            Objects.requireNonNull(client)
-                    .table(main)
-                    .scan(
-                            StorageKeys.CATALOG_ENTRIES,
-                            StorageKeys.CATALOG_ENTRIES.prefixEnd(),
-                            ReadOptions.at(Consistency.LINEARIZABLE),
-                            row -> rows.put(row.key(), row.value()));
-            copies.put(database, updated(database, StoredCatalog.ofEntries(main, rows), now));
+            Bytes settings = rows(main, StoredSettings.KEY).get(StoredSettings.KEY);
+SqlCatalog catalog = StoredCatalog.ofEntries(main, rows(main, StorageKeys.CATALOG_ENTRIES));
+copies.put(database, updated(database, DatabaseAccess.in(StoredSettings.decode(settings)), catalog, now));
         } catch (CapstanException unavailable) {
             // The old copy runs out, and the next poll tries again.
         } finally {
@@ -180,10 +180,16 @@ public final class SqlFeedGrants {
         }
     }
 
-    private Copy updated(String database, SqlCatalog catalog, long now) {
+    private Map<Bytes, Bytes> rows(String keyspace, Bytes prefix) {
+Map<Bytes, Bytes> rows = new TreeMap<>();
+Objects.requireNonNull(client).table(keyspace).scan(prefix, prefix.prefixEnd(), ReadOptions.at(Consistency.LINEARIZABLE), row -> rows.put(row.key(), row.value()));
+return rows;
+}
+
+private Copy updated(String database, AccessList access, SqlCatalog catalog, long now) {
         Map<Storage, Owner> owners =
                 new HashMap<>(
-                        copies.getOrDefault(database, new Copy(Map.of(), catalog, now)).owners());
+                        copies.getOrDefault(database, new Copy(Map.of(), access, catalog, now)).owners());
         owners.values().removeIf(owner -> now - owner.seenNanos() > 60 * REFRESH_NANOS);
         for (TableDefinition table : catalog.tables()) {
             String keyspace = table.storage().keyspace().name();
@@ -197,6 +203,6 @@ public final class SqlFeedGrants {
                                     : table.storage().id()),
                     new Owner(name, table.oid(), catalog, now));
         }
-        return new Copy(owners, catalog, now);
+        return new Copy(owners, access, catalog, now);
     }
 }

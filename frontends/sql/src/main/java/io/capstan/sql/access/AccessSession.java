@@ -1,5 +1,7 @@
 package io.capstan.sql.access;
 
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TableContext;
@@ -21,4 +23,10 @@ public interface AccessSession extends TableContext {
     boolean isRowSecurityOn();
 
     boolean grantsByName();
+
+/// A catalog that was committed after the snapshot which the transaction keeps, if there is one.
+@Nullable SqlCatalog laterCatalog();
+
+/// Undoes the changes that the work makes to settings.
+<T> T keepingSettings(Supplier<T> work);
 }

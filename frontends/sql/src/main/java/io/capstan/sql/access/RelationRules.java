@@ -1,5 +1,7 @@
 package io.capstan.sql.access;
 
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
@@ -46,7 +48,8 @@ record RelationRules(Rights rights, boolean isSecure) {
                 && !Rights.isKeyValueTable(entry)
                 && !rights.administers(entry))
             return Optional.of(denial(definition.kindName(), relation));
-        if (rights.hasAny(entry, need.privileges()) || isHeldOnColumns(need))
+        if (readsDroppedColumn(need, entry) && !rights.administers(entry)) return Optional.of(denial(definition.kindName(), relation));
+if (rights.hasAny(entry, need.privileges()) || isHeldOnColumns(need))
             return Optional.empty();
         return Optional.of(
                 Rights.isKeyValueTable(entry)
@@ -54,7 +57,15 @@ record RelationRules(Rights rights, boolean isSecure) {
                         : denial(definition.kindName(), relation));
     }
 
-    /// Only a grant by name can help.
+    /// Today's privileges say nothing about a column that only the past has.
+@SuppressWarnings("ReferenceEquality")
+private static boolean readsDroppedColumn(Need need, CatalogEntry today) {
+if (!(need.relation() instanceof StoredTable read && today instanceof TableDefinition table) || read.definition() == table) return false;
+return read.definition().columns().stream().map(TableColumn::number).filter(number -> table.position(number) < 0)
+.anyMatch(number -> need.columns() == null || need.columns().get().contains(number));
+}
+
+/// Only a grant by name can help.
     private SqlException missingGrant(Need need, CatalogEntry table) {
         Privilege missing =
                 need.privileges() == SqlPrivilege.SELECT.bit()

@@ -25,6 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Knows as whom a session acts, and checks what its statements need. A superuser passes every
 /// check without a look at the catalog.
+///
+/// | work | runs as |
+/// | --- | --- |
+/// | a statement, with its triggers, defaults and checks | [#user] |
+/// | reading and writing through a view | [#identityIn] |
+/// | a SECURITY DEFINER routine; the action of a foreign key | [#asOwnerOf] it, or of the child |
+/// | a refresh, an index build, CHECK TABLE | the table's owner, [restricted][#maintain] |
 public final class SessionAccess {
     private record UsablePath(Rights rights, List<String> whole, List<String> usable) {
         boolean isFor(Rights now, List<String> path) {
@@ -39,7 +46,8 @@ public final class SessionAccess {
     /// The owner of the innermost running SECURITY DEFINER routine.
     private @Nullable String definer;
 
-    private Identity identity = Identity.FIRST;
+    private boolean isRestricted;
+private Identity identity = Identity.FIRST;
     private @Nullable RoleGraph graphOfIdentity;
     private @Nullable Rights rights;
     private @Nullable UsablePath usablePath;
@@ -105,10 +113,21 @@ public final class SessionAccess {
     }
 
     /// For work that runs an owner's expressions, which must not get the rights of whoever asks for
-    /// it.
-    public void runAsOwnerOf(int oid, Runnable work) {
-        var _ =
-                asOwnerOf(
+/// it. So they can leave nothing in the session that acts later.
+public <T> T maintain(int oid, Supplier<T> work) {
+boolean outer = isRestricted;
+isRestricted = true;
+try { return session.keepingSettings(() -> asOwnerOf(oid, work)); } finally { isRestricted = outer; }
+}
+
+/// For an action whose effect on the session would outlast [#maintain].
+public void requireUnrestricted(String action) {
+if (isRestricted) throw denial("cannot " + action + " within security-restricted operation");
+}
+
+/// [#maintain] without a result.
+public void runAsOwnerOf(int oid, Runnable work) {
+var _ = maintain(
                         oid,
                         () -> {
                             work.run();
@@ -174,15 +193,7 @@ public final class SessionAccess {
 
     public void requireRightToConnect(String database, AccessList list) {
         Identity who = identityOf(roles.stored(roles.login()));
-        // A grant by name in a database includes CONNECT.
-        if (list.items() == null
-                || who.byName().grants().stream()
-                        .anyMatch(grant ->
-                                !grant.tables().contains("/")
-                                        || grant.tables()
-                                                .startsWith(Grant.sqlName(database) + "/"))) return;
-        if (!new Rights(who, SqlCatalog.INITIAL, database, () -> list)
-                .isListed(Securable.ofDatabase(database, list), SqlPrivilege.CONNECT.bit()))
+        if (!new Rights(who, SqlCatalog.INITIAL, database, () -> list).mayConnect())
             throw denial("permission denied for database \"" + database + '"')
                     .withDetail("User does not have CONNECT privilege.");
     }
@@ -203,6 +214,7 @@ public final class SessionAccess {
 
     /// Forgets all that followed from the database's owner, which is no part of the catalog.
     public void beginStatement() {
+rightsOfExecutable = null;
         if (databaseAccess != null) usablePath = null;
         databaseAccess = null;
     }
@@ -210,24 +222,32 @@ public final class SessionAccess {
     public void require(Need need) {
         Identity who = identityIn(need.viewOid());
         if (who.isSuperuser()) return;
-        new RelationRules(rights().of(who), roles.policy().isPresent())
-                .refusal(need)
-                .ifPresent(refusal -> {
-                    throw audited(refusal);
-                });
-        if (need.bypassesPolicies()
-                && RowSecurityRules.limit(rights().of(who), need.relation().oid()))
-            throw new RowSecurityRules(this, session).refusal(rights().of(who), need);
+        require(need, rights().of(who));
+SqlCatalog later = session.laterCatalog();
+if (later != null && later.entry(need.relation().oid()).isPresent()) {
+require(need, rights().of(who).in(later));
+RowSecurityRules.requireSamePolicies(rights().of(who), later, need.relation());
+}
         // A commit notices changes of the tables that it writes, but not of views.
         if (need.viewOid() != 0 || need.relation() instanceof View)
             session.transaction().verifyCatalog();
     }
 
-    /// Fails unless the user has one of the privileges, such as EXECUTE of a routine or USAGE of a
+    private void require(Need need, Rights held) {
+new RelationRules(held, roles.policy().isPresent()).refusal(need).ifPresent(refusal -> { throw audited(refusal); });
+if (need.bypassesPolicies() && RowSecurityRules.limit(held, need.relation().oid())) throw new RowSecurityRules(this, session).refusal(held, need);
+}
+
+private boolean isRevoked(CatalogEntry entry, int privileges) {
+SqlCatalog later = session.laterCatalog();
+return later != null && later.entry(entry.oid()).filter(now -> !rights().in(later).hasAny(now, privileges)).isPresent();
+}
+
+/// Fails unless the user has one of the privileges, such as EXECUTE of a routine or USAGE of a
     /// type.
     public void require(CatalogEntry entry, int privileges) {
         if (isSuperuser()
-                || rights().hasAny(entry, privileges)
+                || (rights().hasAny(entry, privileges) && !isRevoked(entry, privileges))
                 || RelationRules.isUnownedTemporary(
                         rights(), entry.oid(), roles.policy().isPresent())) return;
         if (entry instanceof SequenceDefinition sequence
@@ -289,37 +309,15 @@ public final class SessionAccess {
 
     /// The detail of a violated constraint shows values of a row, so only those get it who could
     /// read them.
-    public void hideValuesIn(SqlException violation) {
-        String schema = violation.schema();
-        String name = violation.table();
-        if (isSuperuser() || schema == null || name == null || violation.detail() == null) return;
-        SqlCatalog catalog = rights().catalog();
-        if (!(catalog.schema(schema)
-                        .flatMap(found -> catalog.relation(found.oid(), name))
-                        .orElse(null)
-                instanceof TableDefinition table)) return;
-        boolean isLimited =
-                catalog.ancestors(table).stream()
-                        .anyMatch(above -> RowSecurityRules.limit(rights(), above.oid()));
-        if (!isLimited
-                && table.columns().stream()
-                        .allMatch(column -> seesAllValues(table, column.number()))) return;
-        violation.withDetail(
-                violation.state() == SqlState.FOREIGN_KEY_VIOLATION
-                        ? violation
-                                .detail()
-                                .replaceFirst(
-                                        "(?s)^Key \\(.*\\)(?= is (not present in|still referenced from) table)",
-                                        "Key")
-                        : null);
-    }
+    public void hideValuesIn(SqlException error) {
+if ((error.row() != null || error.state().isConstraintViolation()) && !isSuperuser())
+new VisibleValues(rights()).hideOthersIn(error);
+}
 
-    /// For statistics, which show values of the rows.
-    public boolean seesAllValues(TableDefinition table, int column) {
-        return !RowSecurityRules.limit(rights(), table.oid())
-                && (rights().has(table, SqlPrivilege.SELECT)
-                        || rights().hasOnColumn(table.oid(), column, SqlPrivilege.SELECT.bit()));
-    }
+/// For statistics, which show values of the rows.
+public boolean seesAllValues(TableDefinition table, int column) {
+return new VisibleValues(rights()).include(table, column);
+}
 
     public void requireOwner(CatalogEntry entry) {
         if (!isSuperuser() && !rights().administers(entry))

@@ -21,8 +21,7 @@ public final class SessionActivity {
     /// The rest of a longer query is not shown; PostgreSQL's `track_activity_query_size`.
     private static final int MAX_QUERY_CHARACTERS = 1023;
 
-    private static final Pattern PASSWORD =
-            Pattern.compile("(?is)(\\b(?:create|alter)\\s+(?:role|user)\\b.*?\\bpassword\\b).*");
+    
 
     /// A call that may have to wait. `startMicros` is 0 until it is known to.
     private record Call(Wait kind, Supplier<List<LockGroup>> awaited, long startMicros) {}
@@ -112,10 +111,7 @@ public final class SessionActivity {
         return idleMicros;
     }
 
-    /// The text without what follows PASSWORD in a statement about a role.
-    public static String withoutPassword(String text) {
-        return PASSWORD.matcher(text).replaceFirst("$1 <hidden>");
-    }
+    
 
     private static String shortened(String text) {
         if (text.length() <= MAX_QUERY_CHARACTERS) return text;
@@ -224,7 +220,7 @@ public final class SessionActivity {
     private static Progress withoutPassword(Progress progress) {
         return new Progress(
                 progress.state(),
-                withoutPassword(progress.query()),
+                PasswordMask.apply(progress.query()),
                 progress.transactionStartMicros(),
                 progress.queryStartMicros(),
                 progress.stateChangeMicros());

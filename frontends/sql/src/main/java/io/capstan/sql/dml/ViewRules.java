@@ -146,7 +146,6 @@ record ViewRules(List<Default> defaults, List<Condition> conditions) {
                         SqlState.WITH_CHECK_OPTION_VIOLATION,
                         "new row violates check option for view \"%s\"",
                         condition.view().name())
-                .withDetail(
-                        ConstraintErrors.failingRow(condition.base(), row, execution.functions()));
+                .withRow(ConstraintErrors.failingRow(condition.base(), row, execution.functions()));
     }
 }

@@ -19,7 +19,8 @@ public final class SqlException extends RuntimeException {
     private final String message;
     private int position = NO_POSITION;
     private @Nullable String detail;
-    private @Nullable String hint;
+    private transient @Nullable FailingRow row;
+private @Nullable String hint;
     private @Nullable String context;
     private @Nullable String raisedCode;
     private @Nullable String internalQuery;
@@ -176,4 +177,9 @@ public final class SqlException extends RuntimeException {
     public @Nullable String constraint() {
         return constraint;
     }
+
+/// Makes the row the detail.
+public SqlException withRow(FailingRow failing) { row = failing; return withDetail(failing.detail()); }
+
+public @Nullable FailingRow row() { return row; }
 }

@@ -18,7 +18,8 @@ public record UserRoutine(
     /// Which routine a [FunctionBody] calls, and how a stored expression writes the call.
     ///
     /// @param sqlName with its schema, and quoted where SQL needs that
-    public record Identity(int oid, String sqlName, boolean isVariadic) {}
+    /// @param isOfPresent whether it runs as of today in a transaction that reads the past
+public record Identity(int oid, String sqlName, boolean isVariadic, boolean isOfPresent) {}
 
     /// The body of a routine of the catalog.
     public interface Body {

@@ -70,7 +70,7 @@ final class CheckCommand implements Plan {
                     "checking " + table.name() + ", table " + (i + 1) + " of " + tables.size();
             report(step);
             context.access()
-                    .asOwnerOf(
+                    .maintain(
                             table.oid(),
                             () -> new TableCheck(context, table).run(count -> advance(step, count)))
                     .forEach(problem -> rows.add(row(problem)));

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.activity.PasswordMask;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.StatementKey;
 import io.capstan.sql.activity.StatementRun;
@@ -25,15 +26,17 @@ final class MeasuredStatement {
     private final StatementKey key;
     private final StatementRun.Kind kind;
     private final boolean hidesConstants;
+private final boolean isCall;
 
     MeasuredStatement(SessionContext context, Statement statement, StatementText text) {
         this.context = context;
         this.text = text;
         kind = kindOf(statement);
+isCall = statement instanceof Command.Call;
         hidesConstants = hidesConstants(statement);
         long queryId = text.fingerprint();
         if (!hidesConstants && !(statement instanceof TransactionControl))
-            queryId = 31 * queryId + text.text().hashCode();
+            queryId = 31 * queryId + PasswordMask.apply(text.text()).hashCode();
         key = new StatementKey(context.access().user(), context.activity().database(), queryId);
     }
 
@@ -44,7 +47,7 @@ final class MeasuredStatement {
                 || statement instanceof Command.Prepare
                 || statement instanceof Command.Execute
                 || statement instanceof Command.DeclareCursor
-                || statement instanceof Command.Notify
+                || statement instanceof Command.Notify || statement instanceof Command.Call
                 || statement instanceof Command.ChangeRoles;
     }
 
@@ -68,7 +71,7 @@ final class MeasuredStatement {
 
     private String query() {
         return shortened(
-                hidesConstants ? text.withoutConstants(MAX_KEPT_CHARACTERS) : text.text(),
+                hidesConstants ? text.withoutConstants(MAX_KEPT_CHARACTERS) : PasswordMask.apply(text.text()),
                 MAX_KEPT_CHARACTERS);
     }
 
@@ -77,7 +80,7 @@ final class MeasuredStatement {
         long leastMillis = context.settings().parsed().logMinDurationMillis();
         if (leastMillis < 0 || micros < leastMillis * 1000) return;
         String shown =
-                SessionActivity.withoutPassword(shortened(text.text(), MAX_LOGGED_CHARACTERS));
+                shortened(isCall ? query() : PasswordMask.apply(text.text()), MAX_LOGGED_CHARACTERS);
         context.directory()
                 .statements()
                 .log(

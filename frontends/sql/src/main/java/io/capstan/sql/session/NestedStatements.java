@@ -55,7 +55,7 @@ final class NestedStatements {
         try {
             return new RoutineSession.Outcome(null, held.add(plan, frame.values()), List.of());
         } catch (SqlException error) {
-            if (error.state().isConstraintViolation()) context.access().hideValuesIn(error);
+            context.access().hideValuesIn(error);
             throw error;
         }
     }
@@ -68,6 +68,7 @@ final class NestedStatements {
         context.deadline().requireThread();
         Statement syntax = statement.syntax();
         StatementNames.requireAllowed(syntax, frame.isReadOnly());
+if (changesSession(syntax)) context.requireUnrestricted("execute " + StatementNames.of(syntax));
         if (syntax instanceof Ddl ddl && ConcurrentIndexes.handles(ddl))
             throw SqlErrors.of(
                     SqlState.ACTIVE_SQL_TRANSACTION,
@@ -187,7 +188,7 @@ final class NestedStatements {
                     count,
                     plan instanceof CallCommand call ? call.outputArguments() : List.of());
         } catch (SqlException error) {
-            if (error.state().isConstraintViolation()) context.access().hideValuesIn(error);
+            context.access().hideValuesIn(error);
             throw error;
         } finally {
             context.endNested(enclosing);
@@ -226,4 +227,8 @@ final class NestedStatements {
             fields.add(new SqlType.Field(column.name(), column.type()));
         return SqlType.record(fields);
     }
+
+private static boolean changesSession(Statement syntax) {
+return syntax instanceof Command.Prepare || syntax instanceof Command.Deallocate || syntax instanceof Command.Discard || syntax instanceof Command.Listen || syntax instanceof Command.Unlisten;
+}
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import org.jspecify.annotations.Nullable;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.StatementBinder;
@@ -33,7 +34,12 @@ final class PastReads {
 
     private final SequencedMap<Long, SqlTransaction> openByUnixMillis = new LinkedHashMap<>();
 
-    boolean isEmpty() {
+    private @Nullable SqlTransaction begun;
+
+/// Whether the transaction as a whole has the clause.
+boolean hasBegun(SqlTransaction transaction) { return transaction.equals(begun); }
+
+boolean isEmpty() {
         return openByUnixMillis.isEmpty();
     }
 
@@ -67,6 +73,7 @@ final class PastReads {
         settings.set(Setting.TRANSACTION_ISOLATION.sqlName(), "repeatable read", true);
         settings.set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
         state.startWith(open(unixMillis(time, context), context));
+state.pastReads().begun = state.started();
     }
 
     private static SqlTransaction open(long unixMillis, SessionContext context) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import java.util.function.Supplier;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -77,7 +78,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final SessionNames names;
     private final ShownState shown = new ShownState(this);
     private @Nullable StatementWrites writes;
-    private @Nullable SqlCatalog todaysCatalog;
+    private final TodaysRights today = new TodaysRights(this);
     private boolean functionUsedCatalog;
     private boolean repeatable;
     private boolean restartable;
@@ -157,9 +158,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public CatalogNamespace namesOfRights() {
-        return transaction().readsThePast()
-                ? names().readThrough(state.pastReads().present(this))
-                : names();
+        return today.names(names());
     }
 
     @Override
@@ -193,11 +192,21 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public SqlCatalog catalogOfRights() {
-        if (!transaction().readsThePast()) return transaction().catalog();
-        deadline.requireThread();
-        if (todaysCatalog == null) todaysCatalog = database.newestCatalogOf(database.name());
-        return todaysCatalog;
-    }
+        return today.catalog();
+}
+
+@Override public @Nullable SqlCatalog laterCatalog() { return today.laterCatalog(); }
+
+TodaysRights today() { return today; }
+
+@Override public <T> T keepingSettings(Supplier<T> work) {
+Settings.Snapshot before = settings.snapshot();
+try { return work.get(); } finally { settings.restore(before); }
+}
+
+@Override public void runAsOwnerOf(TableDefinition table, Runnable action) { routines().runAsOwnerOf(table.oid(), action); }
+
+@Override public void requireUnrestricted(String action) { access.requireUnrestricted(action); }
 
     Database database() {
         return database;
@@ -243,7 +252,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         catalogVerifiedForRoutines = false;
         routineNotices.rewind(0);
         access.beginStatement();
-        todaysCatalog = null;
+        today.beginAttempt();
         writes = null;
         shown.beginAttempt();
         shards.clear();
@@ -372,7 +381,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                 transaction == null
                         ? settings.parsed().searchPath()
                         : access.usable(settings.parsed().searchPath());
-        return names.of(catalog, searchPath);
+        CatalogNamespace own = names.of(catalog, searchPath);
+return today.isInRoutine() ? today.names(own) : own;
     }
 
     @Override

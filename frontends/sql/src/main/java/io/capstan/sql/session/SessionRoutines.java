@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.core.request.Outcome;
 import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.binder.StatementBinder;
@@ -123,6 +124,12 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
         requireThread();
         context.access().requireExecute(oid);
+if (!context.transaction().readsThePast()) return invoke(oid, arguments, results);
+boolean byPolicy = arguments.call().definition().body() instanceof UserRoutine.Body body && body.identity().isOfPresent();
+try { return context.today().<@Nullable Object>call(oid, byPolicy, () -> invoke(oid, arguments, results)); } finally { names = null; }
+}
+
+private @Nullable Object invoke(int oid, Arguments arguments, @Nullable ResultSet results) {
         ResolvedCall call = arguments.call();
         if (frames.isEmpty()) held.forgetPlans();
         return this.<@Nullable Object>run(
@@ -225,7 +232,13 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         }
     }
 
-    /// The owner may use other schemas of the search path.
+    /// The rows that earlier triggers have inserted are still the caller's.
+void runAsOwnerOf(int oid, Runnable work) {
+held.write();
+var _ = asOwner(oid, () -> { work.run(); return oid; });
+}
+
+/// The owner may use other schemas of the search path.
     private <T extends @Nullable Object> T asOwner(int oid, Supplier<T> body) {
         names = null;
         try {

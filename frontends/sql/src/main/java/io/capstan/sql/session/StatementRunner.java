@@ -178,7 +178,7 @@ final class StatementRunner {
             if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
                 transaction.verifyCatalog();
             if (error.state().isConstraintViolation()) transaction.requireLockedTablesUnchanged();
-            if (error.state().isConstraintViolation()) context.access().hideValuesIn(error);
+            context.access().hideValuesIn(error);
             throw error;
         }
     }

@@ -62,6 +62,8 @@ public final class CatalogNamespace implements Namespace {
     /// What the tables are read through, if the names are those of an earlier time.
     private @Nullable SqlTransaction past;
 
+private boolean isOfPresent;
+
     private @Nullable FunctionCatalog functions;
     private @Nullable FunctionCatalog functionsOfViews;
 
@@ -89,8 +91,24 @@ public final class CatalogNamespace implements Namespace {
     }
 
     public CatalogNamespace withoutSearchPath() {
-        return new CatalogNamespace(catalog, List.of(), database, builtIns);
-    }
+        return withSearchPath(List.of());
+}
+
+private CatalogNamespace withSearchPath(List<String> path) {
+var names = new CatalogNamespace(catalog, path, database, builtIns);
+names.past = past;
+names.isOfPresent = isOfPresent;
+return names;
+}
+
+/// Today's names and rows, for a session whose transaction reads the past.
+public CatalogNamespace ofPresent(SqlTransaction present) {
+CatalogNamespace names = readThrough(present);
+names.isOfPresent = true;
+return names;
+}
+
+CatalogRoutines allRoutines() { return new CatalogRoutines(catalog, builtIns.functions(), isOfPresent); }
 
     public CatalogNamespace readThrough(SqlTransaction earlier) {
         CatalogNamespace names = with(earlier.catalog());
@@ -162,7 +180,7 @@ public final class CatalogNamespace implements Namespace {
 
     /// With the user's operators of these schemas.
     FunctionCatalog functionsIn(List<String> schemas) {
-        return new CatalogOperators(new CatalogRoutines(catalog, builtIns.functions()))
+        return new CatalogOperators(allRoutines())
                 .added(schemas);
     }
 
@@ -177,7 +195,7 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
-        return new CatalogRoutines(catalog, builtIns.functions()).named(schema, name, searchPath);
+        return allRoutines().named(schema, name, searchPath);
     }
 
     @Override
@@ -208,7 +226,7 @@ public final class CatalogNamespace implements Namespace {
     @Override
     public Optional<Relation> relation(@Nullable String schema, String name) {
         Optional<Relation> found = lookUp(schema, name);
-        if (past != null && found.isPresent() && found.get() instanceof VirtualTable)
+        if (past != null && !isOfPresent && found.isPresent() && found.get() instanceof VirtualTable)
             throw SqlException.unsupported("reading \"" + name + "\" AS OF SYSTEM TIME")
                     .withHint("BEGIN AS OF SYSTEM TIME shows the system tables of that time.");
         return found;

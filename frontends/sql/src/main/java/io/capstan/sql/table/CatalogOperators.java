@@ -54,7 +54,7 @@ record CatalogOperators(CatalogRoutines routines) {
                                 + "."
                                 + operator.name()
                                 + ")",
-                        false);
+                        false, routines.areOfPresent());
         return new FunctionDefinition(
                 Signature.of(name, operator.operands(), operator.result()),
                 function.volatility(),

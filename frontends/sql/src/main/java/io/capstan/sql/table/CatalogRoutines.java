@@ -23,7 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the routines of a catalog for calls. Temporary ones are found only by `pg_temp.name`.
-public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) {
+public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns, boolean areOfPresent) {
+public CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) { this(catalog, builtIns, false); }
+
     /// The routines of this name in `schema`, or in each schema of the search path that has any.
     public List<List<UserRoutine>> named(
             @Nullable String schema, String name, List<String> searchPath) {
@@ -52,7 +54,7 @@ public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) {
                 new UserRoutine.Identity(
                         routine.oid(),
                         sqlName(catalog, routine),
-                        !passed.isEmpty() && passed.getLast().mode() == RoutineDdl.Mode.VARIADIC);
+                        !passed.isEmpty() && passed.getLast().mode() == RoutineDdl.Mode.VARIADIC, areOfPresent);
         var definition =
                 new FunctionDefinition(
                         new Signature(

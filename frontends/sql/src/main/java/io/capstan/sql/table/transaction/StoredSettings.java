@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param database null for all databases
 public record StoredSettings(@Nullable String database) {
-    /// No database can have a keyspace of this name.
+    public static final Bytes KEY = StorageKeys.SETTINGS;
+
+/// No database can have a keyspace of this name.
     private static final String FOR_ALL_DATABASES = "sql..role_settings";
 
     /// The size of the row, which every new connection reads. Beyond it, a change fails with 53400.
@@ -102,7 +104,7 @@ public record StoredSettings(@Nullable String database) {
     }
 
     /// Ignores bytes at the end, where a later format may add to it.
-    private static List<Entry> decode(@Nullable Bytes row) {
+    public static List<Entry> decode(@Nullable Bytes row) {
         List<Entry> entries = new ArrayList<>();
         if (row == null) return entries;
         var in = new WireReader(row);

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.sql.error.FailingRow;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -31,7 +32,7 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
                                 + " constraint",
                         column.name(),
                         table.name())
-                .withDetail(failingRow(row))
+                .withRow(failingRow(row))
                 .withColumn(column.name());
     }
 
@@ -50,7 +51,7 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
                         "new row for relation \"%s\" violates check constraint \"%s\"",
                         table.name(),
                         check.name())
-                .withDetail(failingRow(row))
+                .withRow(failingRow(row))
                 .withConstraint(check.name());
     }
 
@@ -59,7 +60,7 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
                         SqlState.CHECK_VIOLATION,
                         "new row for relation \"%s\" violates partition constraint",
                         table.name())
-                .withDetail(failingRow(row));
+                .withRow(failingRow(row));
     }
 
     SqlException existingRowFails(CheckConstraint check) {
@@ -148,25 +149,24 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
                 columns.stream().map(IndexDefinition.Part::ascending).toList(), types, values);
     }
 
-    private String failingRow(@Nullable Object[] row) {
+    private FailingRow failingRow(@Nullable Object[] row) {
         return failingRow(table, row, context);
     }
 
-    public static String failingRow(
+    public static FailingRow failingRow(
             Relation relation, @Nullable Object[] row, TypeContext context) {
-        List<String> texts = new ArrayList<>();
-        for (Column column : relation.columns()) {
+        List<FailingRow.Value> texts = new ArrayList<>();
+for (Column column : relation.columns()) {
             if (column.hidden() && !column.isAddedLater()) continue;
             Object value = row[texts.size()];
             String text = value == null ? "null" : TextFormat.format(column.type(), value, context);
             boolean fits = text.codePointCount(0, text.length()) <= MAX_SHOWN_CHARACTERS;
-            texts.add(
-                    fits
+            texts.add(new FailingRow.Value(column.number(), column.name(), fits
                             ? text
                             : text.substring(0, text.offsetByCodePoints(0, MAX_SHOWN_CHARACTERS))
-                                    + "...");
+                                    + "..."));
         }
-        return "Failing row contains (" + String.join(", ", texts) + ").";
+        return new FailingRow(relation.oid(), texts, true);
     }
 
     private String text(SqlType type, @Nullable Object value) {

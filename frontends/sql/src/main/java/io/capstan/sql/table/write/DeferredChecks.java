@@ -75,7 +75,8 @@ public final class DeferredChecks {
             @Nullable Object[] rows,
             WriteContext context) {
         if (!isDeferred(trigger.definition())) return false;
-        triggers.defer(trigger, operation, rows, context);
+        context.requireUnrestricted("fire deferred trigger");
+triggers.defer(trigger, operation, rows, context);
         return true;
     }
 

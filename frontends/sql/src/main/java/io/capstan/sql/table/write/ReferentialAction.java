@@ -34,8 +34,10 @@ record ReferentialAction(
     void run(WriteContext context) {
         context.functions().checkInterrupt();
         context.transaction().advanceSnapshot();
-        var _ = context.writes().asPart(() -> changeChildren(context));
+        context.runAsOwnerOf(declaringTable(context.names().catalog()), () -> {
+var _ = context.writes().asPart(() -> changeChildren(context));
         context.writes().flush();
+});
     }
 
     /// A partition's rows are written through the table that has declared the key, since they may
