@@ -1,9 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.table.transaction.StoredSettings;
-import io.capstan.sql.table.transaction.DatabaseAccess;
-import io.capstan.sql.schema.AccessList;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -17,11 +13,15 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.access.FeedRights;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.table.transaction.StoredSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -50,7 +50,8 @@ public final class SqlFeedGrants {
     /// Storage that was given up stays for a minute, so that its feed can reach its end.
     private record Owner(String grantName, int tableOid, SqlCatalog catalog, long seenNanos) {}
 
-    private record Copy(Map<Storage, Owner> owners, AccessList access, SqlCatalog catalog, long readNanos) {}
+    private record Copy(
+            Map<Storage, Owner> owners, AccessList access, SqlCatalog catalog, long readNanos) {}
 
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
@@ -80,10 +81,19 @@ public final class SqlFeedGrants {
         if (readsByName && isCatalog(keyspace, keys)) return Optional.empty();
         Copy copy = copyOf(database);
         if (copy == null) return unknownTable();
-        FeedRights inDatabase = FeedRights.of(user, roles.get(), database, copy.access(), copy.catalog());
-if (!inDatabase.rights().mayConnect())
-return denied("user " + user + " may not connect to database " + database + "; its owner can run: GRANT CONNECT ON DATABASE " + Identifiers.quote(database) + " TO " + Identifiers.quote(user));
-if (!readsByName && !inDatabase.maySelectAny())
+        FeedRights inDatabase =
+                FeedRights.of(user, roles.get(), database, copy.access(), copy.catalog());
+        if (!inDatabase.rights().mayConnect())
+            return denied(
+                    "user "
+                            + user
+                            + " may not connect to database "
+                            + database
+                            + "; its owner can run: GRANT CONNECT ON DATABASE "
+                            + Identifiers.quote(database)
+                            + " TO "
+                            + Identifiers.quote(user));
+        if (!readsByName && !inDatabase.maySelectAny())
             return denied(
                     "user "
                             + user
@@ -101,7 +111,8 @@ if (!readsByName && !inDatabase.maySelectAny())
                         user,
                         roles.get(),
                         database,
-                        copy.access(), copy.catalog().entry(owner.tableOid()).isPresent()
+                        copy.access(),
+                        copy.catalog().entry(owner.tableOid()).isPresent()
                                 ? copy.catalog()
                                 : owner.catalog());
         if (rights.isLimitedByPolicies(owner.tableOid()))
@@ -170,8 +181,15 @@ if (!readsByName && !inDatabase.maySelectAny())
         try {
             String main = KeyspaceNames.ofDatabase(database);
             Bytes settings = rows(main, StoredSettings.KEY).get(StoredSettings.KEY);
-SqlCatalog catalog = StoredCatalog.ofEntries(main, rows(main, StorageKeys.CATALOG_ENTRIES));
-copies.put(database, updated(database, DatabaseAccess.in(StoredSettings.decode(settings)), catalog, now));
+            SqlCatalog catalog =
+                    StoredCatalog.ofEntries(main, rows(main, StorageKeys.CATALOG_ENTRIES));
+            copies.put(
+                    database,
+                    updated(
+                            database,
+                            DatabaseAccess.in(StoredSettings.decode(settings)),
+                            catalog,
+                            now));
         } catch (CapstanException unavailable) {
             // The old copy runs out, and the next poll tries again.
         } finally {
@@ -181,15 +199,22 @@ copies.put(database, updated(database, DatabaseAccess.in(StoredSettings.decode(s
     }
 
     private Map<Bytes, Bytes> rows(String keyspace, Bytes prefix) {
-Map<Bytes, Bytes> rows = new TreeMap<>();
-Objects.requireNonNull(client).table(keyspace).scan(prefix, prefix.prefixEnd(), ReadOptions.at(Consistency.LINEARIZABLE), row -> rows.put(row.key(), row.value()));
-return rows;
-}
+        Map<Bytes, Bytes> rows = new TreeMap<>();
+        Objects.requireNonNull(client)
+                .table(keyspace)
+                .scan(
+                        prefix,
+                        prefix.prefixEnd(),
+                        ReadOptions.at(Consistency.LINEARIZABLE),
+                        row -> rows.put(row.key(), row.value()));
+        return rows;
+    }
 
-private Copy updated(String database, AccessList access, SqlCatalog catalog, long now) {
+    private Copy updated(String database, AccessList access, SqlCatalog catalog, long now) {
         Map<Storage, Owner> owners =
                 new HashMap<>(
-                        copies.getOrDefault(database, new Copy(Map.of(), access, catalog, now)).owners());
+                        copies.getOrDefault(database, new Copy(Map.of(), access, catalog, now))
+                                .owners());
         owners.values().removeIf(owner -> now - owner.seenNanos() > 60 * REFRESH_NANOS);
         for (TableDefinition table : catalog.tables()) {
             String keyspace = table.storage().keyspace().name();

@@ -191,7 +191,7 @@ record ConcurrencyService(
         private void watch(Optional<KeyValue> found, long readAt) {
             if (found.isEmpty()) leader = null;
             else if (!found.get().equals(leader)) announce(found.get(), readAt);
-if (call.isClosed()) return;
+            if (call.isClosed()) return;
             watcher =
                     new Watcher(candidates, readAt + 1) {
                         @Override
@@ -222,9 +222,9 @@ if (call.isClosed()) return;
         private void announce(KeyValue kv, long revision) {
             leader = kv;
             call.attempt(() -> {
-access.require(call, Privilege.READ, candidates);
-call.send(revision, new Concurrency.LeaderResponse(null, kv));
-});
+                access.require(call, Privilege.READ, candidates);
+                call.send(revision, new Concurrency.LeaderResponse(null, kv));
+            });
         }
 
         void resume() {

@@ -1,10 +1,10 @@
 package io.capstan.sql.access;
 
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TableContext;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What [SessionAccess] needs to know of its session.
 public interface AccessSession extends TableContext {
@@ -24,9 +24,10 @@ public interface AccessSession extends TableContext {
 
     boolean grantsByName();
 
-/// A catalog that was committed after the snapshot which the transaction keeps, if there is one.
-@Nullable SqlCatalog laterCatalog();
+    /// A catalog that was committed after the snapshot which the transaction keeps, if there is
+    /// one.
+    @Nullable SqlCatalog laterCatalog();
 
-/// Undoes the changes that the work makes to settings.
-<T> T keepingSettings(Supplier<T> work);
+    /// Undoes the changes that the work makes to settings.
+    <T> T keepingSettings(Supplier<T> work);
 }

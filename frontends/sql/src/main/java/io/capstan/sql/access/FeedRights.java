@@ -8,7 +8,12 @@ import io.capstan.sql.syntax.SqlPrivilege;
 
 /// Who may follow the changes of a SQL table. A feed shows whole rows and applies no policies.
 public record FeedRights(Rights rights) {
-    public static FeedRights of(String user, Roles roles, String database, AccessList databaseAccess, SqlCatalog catalog) {
+    public static FeedRights of(
+            String user,
+            Roles roles,
+            String database,
+            AccessList databaseAccess,
+            SqlCatalog catalog) {
         return new FeedRights(
                 new Rights(
                         Identity.of(user, new RoleGraph(roles, RoleGraph.FIRST)),

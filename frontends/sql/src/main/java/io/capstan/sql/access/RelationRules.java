@@ -1,7 +1,5 @@
 package io.capstan.sql.access;
 
-import io.capstan.sql.schema.TableColumn;
-import io.capstan.sql.schema.TableDefinition;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
@@ -15,6 +13,8 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
@@ -48,8 +48,9 @@ record RelationRules(Rights rights, boolean isSecure) {
                 && !Rights.isKeyValueTable(entry)
                 && !rights.administers(entry))
             return Optional.of(denial(definition.kindName(), relation));
-        if (readsDroppedColumn(need, entry) && !rights.administers(entry)) return Optional.of(denial(definition.kindName(), relation));
-if (rights.hasAny(entry, need.privileges()) || isHeldOnColumns(need))
+        if (readsDroppedColumn(need, entry) && !rights.administers(entry))
+            return Optional.of(denial(definition.kindName(), relation));
+        if (rights.hasAny(entry, need.privileges()) || isHeldOnColumns(need))
             return Optional.empty();
         return Optional.of(
                 Rights.isKeyValueTable(entry)
@@ -58,14 +59,18 @@ if (rights.hasAny(entry, need.privileges()) || isHeldOnColumns(need))
     }
 
     /// Today's privileges say nothing about a column that only the past has.
-@SuppressWarnings("ReferenceEquality")
-private static boolean readsDroppedColumn(Need need, CatalogEntry today) {
-if (!(need.relation() instanceof StoredTable read && today instanceof TableDefinition table) || read.definition() == table) return false;
-return read.definition().columns().stream().map(TableColumn::number).filter(number -> table.position(number) < 0)
-.anyMatch(number -> need.columns() == null || need.columns().get().contains(number));
-}
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean readsDroppedColumn(Need need, CatalogEntry today) {
+        if (!(need.relation() instanceof StoredTable read && today instanceof TableDefinition table)
+                || read.definition() == table) return false;
+        return read.definition().columns().stream()
+                .map(TableColumn::number)
+                .filter(number -> table.position(number) < 0)
+                .anyMatch(
+                        number -> need.columns() == null || need.columns().get().contains(number));
+    }
 
-/// Only a grant by name can help.
+    /// Only a grant by name can help.
     private SqlException missingGrant(Need need, CatalogEntry table) {
         Privilege missing =
                 need.privileges() == SqlPrivilege.SELECT.bit()

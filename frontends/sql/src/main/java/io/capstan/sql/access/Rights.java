@@ -116,12 +116,17 @@ public record Rights(
     }
 
     /// A grant by name on all tables, or on some of this database, includes CONNECT.
-public boolean mayConnect() {
-return databaseAccess.get().items() == null || isListed(currentDatabase(), SqlPrivilege.CONNECT.bit())
-|| who.byName().grants().stream().map(Grant::tables).anyMatch(tables -> tables.equals(Grant.ALL_TABLES) || tables.startsWith(Grant.sqlName(database) + "/"));
-}
+    public boolean mayConnect() {
+        return databaseAccess.get().items() == null
+                || isListed(currentDatabase(), SqlPrivilege.CONNECT.bit())
+                || who.byName().grants().stream()
+                        .map(Grant::tables)
+                        .anyMatch(tables ->
+                                tables.equals(Grant.ALL_TABLES)
+                                        || tables.startsWith(Grant.sqlName(database) + "/"));
+    }
 
-public boolean administersDatabase(Securable object) {
+    public boolean administersDatabase(Securable object) {
         return owns(object) || hasByName(GrantNames.allIn(object.name()), Privilege.ADMINISTER);
     }
 

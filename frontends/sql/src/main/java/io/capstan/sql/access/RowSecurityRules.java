@@ -34,13 +34,19 @@ public record RowSecurityRules(SessionAccess access, AccessSession session) {
     }
 
     /// Later policies may name what the transaction's snapshot lacks, so it must start again.
-static void requireSamePolicies(Rights rights, SqlCatalog later, Relation table) {
-int oid = table.oid();
-if (!limit(rights.in(later), oid) || (limit(rights, oid) && later.childrenOf(RowPolicy.class, oid).equals(rights.catalog().childrenOf(RowPolicy.class, oid)))) return;
-throw SqlErrors.of(SqlState.SERIALIZATION_FAILURE, "could not serialize access due to a change of the policies of \"%s\"", table.name());
-}
+    static void requireSamePolicies(Rights rights, SqlCatalog later, Relation table) {
+        int oid = table.oid();
+        if (!limit(rights.in(later), oid)
+                || (limit(rights, oid)
+                        && later.childrenOf(RowPolicy.class, oid)
+                                .equals(rights.catalog().childrenOf(RowPolicy.class, oid)))) return;
+        throw SqlErrors.of(
+                SqlState.SERIALIZATION_FAILURE,
+                "could not serialize access due to a change of the policies of \"%s\"",
+                table.name());
+    }
 
-/// Null if the table has no row-level security.
+    /// Null if the table has no row-level security.
     public @Nullable Object key(int tableOid) {
         SqlCatalog catalog = session.catalogOfRights();
         if (catalog.objects().isEmpty() || !RowSecurity.of(catalog, tableOid).isEnabled())

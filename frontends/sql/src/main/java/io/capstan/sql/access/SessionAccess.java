@@ -1,6 +1,5 @@
 package io.capstan.sql.access;
 
-import io.capstan.core.access.Grant;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Need;
@@ -47,7 +46,7 @@ public final class SessionAccess {
     private @Nullable String definer;
 
     private boolean isRestricted;
-private Identity identity = Identity.FIRST;
+    private Identity identity = Identity.FIRST;
     private @Nullable RoleGraph graphOfIdentity;
     private @Nullable Rights rights;
     private @Nullable UsablePath usablePath;
@@ -113,21 +112,27 @@ private Identity identity = Identity.FIRST;
     }
 
     /// For work that runs an owner's expressions, which must not get the rights of whoever asks for
-/// it. So they can leave nothing in the session that acts later.
-public <T> T maintain(int oid, Supplier<T> work) {
-boolean outer = isRestricted;
-isRestricted = true;
-try { return session.keepingSettings(() -> asOwnerOf(oid, work)); } finally { isRestricted = outer; }
-}
+    /// it. So they can leave nothing in the session that acts later.
+    public <T> T maintain(int oid, Supplier<T> work) {
+        boolean outer = isRestricted;
+        isRestricted = true;
+        try {
+            return session.keepingSettings(() -> asOwnerOf(oid, work));
+        } finally {
+            isRestricted = outer;
+        }
+    }
 
-/// For an action whose effect on the session would outlast [#maintain].
-public void requireUnrestricted(String action) {
-if (isRestricted) throw denial("cannot " + action + " within security-restricted operation");
-}
+    /// For an action whose effect on the session would outlast [#maintain].
+    public void requireUnrestricted(String action) {
+        if (isRestricted)
+            throw denial("cannot " + action + " within security-restricted operation");
+    }
 
-/// [#maintain] without a result.
-public void runAsOwnerOf(int oid, Runnable work) {
-var _ = maintain(
+    /// [#maintain] without a result.
+    public void runAsOwnerOf(int oid, Runnable work) {
+        var _ =
+                maintain(
                         oid,
                         () -> {
                             work.run();
@@ -214,7 +219,7 @@ var _ = maintain(
 
     /// Forgets all that followed from the database's owner, which is no part of the catalog.
     public void beginStatement() {
-rightsOfExecutable = null;
+        rightsOfExecutable = null;
         if (databaseAccess != null) usablePath = null;
         databaseAccess = null;
     }
@@ -223,27 +228,35 @@ rightsOfExecutable = null;
         Identity who = identityIn(need.viewOid());
         if (who.isSuperuser()) return;
         require(need, rights().of(who));
-SqlCatalog later = session.laterCatalog();
-if (later != null && later.entry(need.relation().oid()).isPresent()) {
-require(need, rights().of(who).in(later));
-RowSecurityRules.requireSamePolicies(rights().of(who), later, need.relation());
-}
+        SqlCatalog later = session.laterCatalog();
+        if (later != null && later.entry(need.relation().oid()).isPresent()) {
+            require(need, rights().of(who).in(later));
+            RowSecurityRules.requireSamePolicies(rights().of(who), later, need.relation());
+        }
         // A commit notices changes of the tables that it writes, but not of views.
         if (need.viewOid() != 0 || need.relation() instanceof View)
             session.transaction().verifyCatalog();
     }
 
     private void require(Need need, Rights held) {
-new RelationRules(held, roles.policy().isPresent()).refusal(need).ifPresent(refusal -> { throw audited(refusal); });
-if (need.bypassesPolicies() && RowSecurityRules.limit(held, need.relation().oid())) throw new RowSecurityRules(this, session).refusal(held, need);
-}
+        new RelationRules(held, roles.policy().isPresent())
+                .refusal(need)
+                .ifPresent(refusal -> {
+                    throw audited(refusal);
+                });
+        if (need.bypassesPolicies() && RowSecurityRules.limit(held, need.relation().oid()))
+            throw new RowSecurityRules(this, session).refusal(held, need);
+    }
 
-private boolean isRevoked(CatalogEntry entry, int privileges) {
-SqlCatalog later = session.laterCatalog();
-return later != null && later.entry(entry.oid()).filter(now -> !rights().in(later).hasAny(now, privileges)).isPresent();
-}
+    private boolean isRevoked(CatalogEntry entry, int privileges) {
+        SqlCatalog later = session.laterCatalog();
+        return later != null
+                && later.entry(entry.oid())
+                        .filter(now -> !rights().in(later).hasAny(now, privileges))
+                        .isPresent();
+    }
 
-/// Fails unless the user has one of the privileges, such as EXECUTE of a routine or USAGE of a
+    /// Fails unless the user has one of the privileges, such as EXECUTE of a routine or USAGE of a
     /// type.
     public void require(CatalogEntry entry, int privileges) {
         if (isSuperuser()
@@ -310,14 +323,14 @@ return later != null && later.entry(entry.oid()).filter(now -> !rights().in(late
     /// The detail of a violated constraint shows values of a row, so only those get it who could
     /// read them.
     public void hideValuesIn(SqlException error) {
-if ((error.row() != null || error.state().isConstraintViolation()) && !isSuperuser())
-new VisibleValues(rights()).hideOthersIn(error);
-}
+        if ((error.row() != null || error.state().isConstraintViolation()) && !isSuperuser())
+            new VisibleValues(rights()).hideOthersIn(error);
+    }
 
-/// For statistics, which show values of the rows.
-public boolean seesAllValues(TableDefinition table, int column) {
-return new VisibleValues(rights()).include(table, column);
-}
+    /// For statistics, which show values of the rows.
+    public boolean seesAllValues(TableDefinition table, int column) {
+        return new VisibleValues(rights()).include(table, column);
+    }
 
     public void requireOwner(CatalogEntry entry) {
         if (!isSuperuser() && !rights().administers(entry))

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What one session is doing. Its own thread writes it; other threads call [#report] and
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class SessionActivity {
     /// The rest of a longer query is not shown; PostgreSQL's `track_activity_query_size`.
     private static final int MAX_QUERY_CHARACTERS = 1023;
-
-    
 
     /// A call that may have to wait. `startMicros` is 0 until it is known to.
     private record Call(Wait kind, Supplier<List<LockGroup>> awaited, long startMicros) {}
@@ -110,8 +107,6 @@ public final class SessionActivity {
     public long idleMicros() {
         return idleMicros;
     }
-
-    
 
     private static String shortened(String text) {
         if (text.length() <= MAX_QUERY_CHARACTERS) return text;

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.ArrayComparison;
 import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
@@ -68,6 +69,7 @@ final class BindingState {
     private final BitSet namedSlots = new BitSet();
     private final List<Integer> usedObjects = new ArrayList<>();
     private final List<FieldRead> fieldReads = new ArrayList<>();
+    private final List<RowTypeField> rowTypeFields = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
     private boolean rowsFollowRelations = true;
     private int followingFields;
@@ -84,6 +86,8 @@ final class BindingState {
     private record Enclosing(ExpressionBinder binder, int subquerySlot) {}
 
     private record FieldRead(int relationOid, String column) {}
+
+    private record RowTypeField(int relationOid, int position) {}
 
     /// A moment during binding. Slots that are allocated later belong to what is bound later.
     record Mark(int slots, int references, int volatileCalls, int tables) {}
@@ -109,6 +113,7 @@ final class BindingState {
 
     /// Notes that the statement reads the slots of `value` at this point.
     Expression use(Expression value) {
+        noteRowTypeField(value);
         for (SlotValue reference : Expressions.references(List.of(value))) {
             slots.markUsed(reference.slot());
             needs.noteUse(reference.slot());
@@ -252,6 +257,13 @@ final class BindingState {
         }
     }
 
+    /// Notes a field of a table's row type, whose value may come from a function.
+    void noteRowTypeField(Expression value) {
+        if (value instanceof Composite.Field(Expression row, int index)
+                && row.type().relationOid() != 0)
+            rowTypeFields.add(new RowTypeField(row.type().relationOid(), index));
+    }
+
     /// The relation of which this is the type of a whole row.
     Optional<Relation> relationOf(SqlType row) {
         return Optional.ofNullable(relations.get(row.relationOid()));
@@ -259,6 +271,7 @@ final class BindingState {
 
     /// A whole row does not count, because it needs none of its columns in particular.
     boolean readsColumn(int tableOid, int position) {
+        if (rowTypeFields.contains(new RowTypeField(tableOid, position))) return true;
         for (Source.Stored source : storedSources) {
             if (source.table().oid() != tableOid) {
                 continue;

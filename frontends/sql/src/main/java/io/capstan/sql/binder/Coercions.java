@@ -148,6 +148,11 @@ record Coercions(
         return List.copyOf(arguments);
     }
 
+    /// A view finds its operators in its own names.
+    Coercions in(Namespace names) {
+        return names.equals(namespace) ? this : new Coercions(names, parameters, slots, typeUses);
+    }
+
     Call operator(String symbol, Operand left, Operand right) {
         ResolvedCall operator = namespace.functions().operator(symbol, left.type(), right.type());
         return new Call(

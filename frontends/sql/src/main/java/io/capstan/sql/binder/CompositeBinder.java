@@ -134,6 +134,7 @@ record CompositeBinder(ExpressionBinder binder) {
 
     private void noteRead(Operand row, NamedValue field) {
         BindingState state = binder.state();
+        state.noteRowTypeField(field.value());
         state.relationOf(row.type())
                 .ifPresent(relation ->
                         state.noteField(relation, field.name(), binder.scope().namespace()));

@@ -34,12 +34,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     Coercions coercions() {
-        // A view finds its operators in its own names.
-        Coercions usual = state.coercions;
-        return scope.namespace().equals(usual.namespace())
-                ? usual
-                : new Coercions(
-                        scope.namespace(), usual.parameters(), usual.slots(), usual.typeUses());
+        return state.coercions.in(scope.namespace());
     }
 
     Operand operand(Expr expr) {

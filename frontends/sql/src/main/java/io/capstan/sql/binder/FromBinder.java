@@ -317,6 +317,10 @@ final class FromBinder {
                                 function,
                                 alias.name())
                         .bind();
+        // A list of aliases relies on the positions of its columns.
+        rows.names().columns().stream()
+                .limit(alias.columns().size())
+                .forEach(column -> state.noteRowTypeField(column.value()));
         return rows.names().columns().size() == 1
                 ? register(rows, alias, null, List.of(), ScopeTable.WholeRow.SCALAR)
                 : named(rows, alias, place);

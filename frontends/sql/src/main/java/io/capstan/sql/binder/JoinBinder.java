@@ -97,7 +97,11 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
             }
             NamedValue a = find(name, left, "left");
             NamedValue b = find(name, right, "right");
-            equalities.add(state.use(state.coercions.operator("=", a.operand(), b.operand())));
+            equalities.add(
+                    state.use(
+                            state.coercions
+                                    .in(from.scopeOf(both).namespace())
+                                    .operator("=", a.operand(), b.operand())));
             columns.add(merge(a, b));
         }
         if (join.usingAlias() != null) {

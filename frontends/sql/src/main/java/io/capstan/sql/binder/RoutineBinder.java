@@ -87,7 +87,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         String noun = wantsProcedure ? "procedure" : "function";
         RoutineMatch match =
                 RoutineMatch.best(
-                                builtIn,
+                                withoutHidden(builtIn),
                                 candidates,
                                 shape(),
                                 Operand.types(operands),
@@ -125,6 +125,15 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         if (binder.scope().namespace().viewOid() == 0)
             binder.state().needs.noteNamed(match.routine().identity().oid());
         return new Bound(match, function, arguments);
+    }
+
+    private List<FunctionDefinition> withoutHidden(List<FunctionDefinition> builtIn) {
+        return call.name().schema() != null
+                ? builtIn
+                : RoutineMatch.notHiddenBy(
+                        binder.scope().namespace().routinesBeforeBuiltIns(call.name().name()),
+                        builtIn,
+                        shape());
     }
 
     /// Stored text keeps the names of arguments, and leaves the defaults to the routine.
@@ -193,7 +202,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
         var own =
                 new ExpressionBinder(
                         binder.state(),
-                        Scope.root(binder.scope().namespace()),
+                        Scope.root(binder.scope().namespace().forStoredText()),
                         Clause.COLUMN_DEFAULT);
         try {
             return new Operand(own.bind(Parser.parseExpression(sql)), call.position());

@@ -140,6 +140,11 @@ public final class RowScope {
         return new RowScope(state, outer, target.see(values).names(), slots);
     }
 
+    /// This scope for an expression of the catalog, whose meaning the session must not change.
+    public RowScope forStoredText() {
+        return new RowScope(state, Scope.root(outer.namespace().forStoredText()), names, slots);
+    }
+
     public RowExpression value(Expr expr, Clause clause) {
         return new RowExpression(
                 state.coercions.textIfUnknown(binder(clause).operand(expr)), slots);

@@ -74,7 +74,7 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
 
     /// The text for a session with these names.
     public String shown(Namespace names) {
-        return print(names, PrintedNames.Reader.withSearchPathOf(names), true)
+        return print(names.forStoredText(), PrintedNames.Reader.withSearchPathOf(names), true)
                 .orElse(routine.body().text());
     }
 

@@ -33,7 +33,9 @@ record MaterializedViews(SchemaEdit edit) {
     /// Returns the number of rows if the query ran.
     OptionalLong create(MaterializedViewDdl.Create create) {
         Ddl.CreateTableAs written = create.table();
-        List<ViewDefinition.Dependency> dependencies = dependencies(written.query());
+        StatementBinder binder =
+                StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
+        List<ViewDefinition.Dependency> dependencies = dependencies(written.query(), binder);
         int schemaOid = edit.schemaFor(written.name());
         String name = written.name().name();
         if (!edit.claimName(schemaOid, name, written.ifNotExists())) return OptionalLong.empty();
@@ -47,19 +49,18 @@ record MaterializedViews(SchemaEdit edit) {
                                                 TypeMentions.qualified(edit, create.queryText()),
                                                 dependencies,
                                                 written.withData()))));
-        NameUpdates.qualify(edit, table.oid());
+        NameUpdates.bind(edit, table.oid(), binder.usedObjects());
         return rows;
     }
 
-    private List<ViewDefinition.Dependency> dependencies(Query query) {
+    private List<ViewDefinition.Dependency> dependencies(Query query, StatementBinder binder) {
         if (query.with() != null
                 && query.with().tables().stream()
                         .anyMatch(table -> table.statement() instanceof Dml))
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "materialized views must not use data-modifying statements in WITH");
-        StatementBinder binder =
-                StatementBinder.forDefinitions(edit.context().names()).withoutPolicies();
+
         var _ = binder.query(query);
         if (binder.readsThePast()) throw SqlException.unsupported("AS OF SYSTEM TIME in a view");
         List<ViewDefinition.Dependency> read =

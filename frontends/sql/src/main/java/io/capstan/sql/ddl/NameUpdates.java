@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.error.SqlException;
@@ -10,7 +11,9 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
@@ -21,6 +24,7 @@ import io.capstan.sql.schema.StatisticsObject;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewBindings;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
@@ -29,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
@@ -47,18 +52,39 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         updates.run();
     }
 
-    /// Writes the query of a new view in full if it uses a user's type or routine, or names a
-    /// relation in a literal. The relations in FROM are found by their oids, but these would be
-    /// looked up in the search path of each reader.
-    static void qualify(SchemaEdit edit, int viewOid) {
+    /// Fixes the meaning of a new view, for whose query the binder has chosen `usedObjects`. All
+    /// operators count, because IN, USING and others apply some without naming them.
+    static void bind(SchemaEdit edit, int viewOid, List<Integer> usedObjects) {
+        Stream<Integer> operators =
+                edit.catalog().objects(OperatorDefinition.class).stream()
+                        .map(OperatorDefinition::oid);
+        var bindings =
+                new ViewBindings(
+                        edit.context().names().existingSearchPath().stream()
+                                .filter(schema -> !SchemaDefinition.namesTemporary(schema))
+                                .toList(),
+                        Stream.concat(usedObjects.stream(), operators).distinct().toList());
+        Consumer<List<String>> store =
+                words -> new Comments(edit).set(ObjectProperty.VIEW_BINDINGS, viewOid, words);
+        boolean isKept = edit.allows(Feature.VIEW_BINDINGS);
+        if (isKept || !usedObjects.isEmpty()) store.accept(bindings.words(edit.catalog()));
+        if (qualify(edit, viewOid)) bindings = bindings.withBuiltInsFirst();
+        store.accept(isKept ? bindings.words(edit.catalog()) : List.of());
+    }
+
+    /// Writes the query in full if it uses a user's type or routine, or names a relation in a
+    /// literal. Returns whether it did.
+    private static boolean qualify(SchemaEdit edit, int viewOid) {
         ViewDefinition view = edit.catalog().storedQuery(viewOid).orElseThrow();
         boolean usesObjects = !ObjectUses.ofView(edit.context().names(), view).isEmpty();
-        if (!usesObjects && !view.sql().contains("'")) return;
+        if (!usesObjects && !view.sql().contains("'")) return false;
         var updates = new NameUpdates(edit, edit.context().names());
-        updates.reprinted(view)
-                .filter(printed -> usesObjects || printed.sql().contains("'::regclass"))
-                .filter(updates::isValid)
-                .ifPresent(edit::putUnchecked);
+        Optional<ViewDefinition> full =
+                updates.reprinted(view)
+                        .filter(printed -> usesObjects || printed.sql().contains("'::regclass"))
+                        .filter(updates::isValid);
+        full.ifPresent(edit::putUnchecked);
+        return full.isPresent();
     }
 
     private void run() {
@@ -112,7 +138,7 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
     private void update(RoutineDefinition routine, List<Integer> used) {
         RoutineDefinition printed =
                 StandardBody.of(routine)
-                        .flatMap(body -> body.qualified(before, currentRelations()))
+                        .flatMap(body -> body.qualified(before.forStoredText(), currentRelations()))
                         .orElse(routine);
         putIfChanged(printed.mapSql(sql -> withCurrentNames(sql, used::contains)));
     }

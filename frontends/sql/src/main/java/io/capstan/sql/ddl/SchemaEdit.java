@@ -149,8 +149,12 @@ final class SchemaEdit {
     /// Whether every node can read what [NewFormats] names. For statements that must also work
     /// during an upgrade, and then store less.
     boolean allowsNewFormats() {
+        return allows(Feature.SQL_OBJECTS);
+    }
+
+    boolean allows(Feature feature) {
         try {
-            database().store().require(Feature.SQL_OBJECTS, "this SQL object");
+            database().store().require(feature, "this SQL object");
             return true;
         } catch (KvException refused) {
             if (refused.kind() != KvException.Kind.UNSUPPORTED) throw refused;

@@ -147,9 +147,12 @@ final class StorageUpdate {
                     return row;
                 };
         // USING and new defaults are the user's expressions; indexes and checks are the owner's.
-String user = edit.access().identity().role();
-RowCursor ofUser = () -> edit.access().<@Nullable Object @Nullable []>as(user, newRows::next);
-edit.asOwnerOf(table, () -> edit.change().moveRows(table, () -> fill(table, ofUser, table.storageIds())));
+        String user = edit.access().identity().role();
+        RowCursor ofUser =
+                () -> edit.access().<@Nullable Object @Nullable []>as(user, newRows::next);
+        edit.asOwnerOf(
+                table,
+                () -> edit.change().moveRows(table, () -> fill(table, ofUser, table.storageIds())));
     }
 
     private void validateForeignKeys(TableDefinition old, TableDefinition table) {

@@ -108,7 +108,7 @@ final class TemporaryEdits {
 
     /// The session's schema, which exists from its first use on.
     static int schema(SchemaEdit edit) {
-edit.access().requireUnrestricted("create temporary table");
+        edit.access().requireUnrestricted("create temporary table");
         require(edit, true);
         if (edit.catalog().entry(SchemaDefinition.TEMPORARY.oid()).isEmpty())
             edit.put(SchemaDefinition.TEMPORARY);

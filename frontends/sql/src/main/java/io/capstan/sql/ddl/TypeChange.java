@@ -124,6 +124,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
     private SqlType typeOf(ColumnDefault.Value value) {
         return new TableExpressions(edit, table)
                 .scope()
+                .forStoredText()
                 .value(Parser.parseExpression(value.expression().sql()), Clause.COLUMN_DEFAULT)
                 .type();
     }
@@ -139,6 +140,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
                                 Indexes.immutable(
                                         expressions
                                                 .scope()
+                                                .forStoredText()
                                                 .value(
                                                         Parser.parseExpression(old.sql()),
                                                         Clause.INDEX_EXPRESSION),

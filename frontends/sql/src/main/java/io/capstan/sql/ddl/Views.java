@@ -11,6 +11,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -18,6 +19,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.With;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.ObjectUses;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -65,7 +67,7 @@ record Views(SchemaEdit edit) {
             for (TableColumn column : replaced.columns()) view = view.with(column);
         } else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
-        NameUpdates.qualify(edit, view.oid());
+        NameUpdates.bind(edit, view.oid(), binder.usedObjects());
         new ViewOptionChanges(edit, view).replace(create.options());
     }
 
@@ -144,9 +146,17 @@ record Views(SchemaEdit edit) {
     }
 
     List<ViewDefinition> using(TableDefinition table, TableColumn column) {
-        return reading(table.oid()).stream()
+        return edit.catalog().storedQueries().stream()
+                .filter(view -> view.reads(table.oid()) || callsRoutineReturning(view, table))
                 .filter(view -> readsColumn(view, table, column))
                 .toList();
+    }
+
+    private boolean callsRoutineReturning(ViewDefinition view, TableDefinition table) {
+        return edit.catalog().objects(RoutineDefinition.class).stream()
+                .filter(routine -> routine.result().asType().relationOid() == table.oid())
+                .anyMatch(routine ->
+                        ObjectUses.ofView(edit.context().names(), view).contains(routine.oid()));
     }
 
     /// A view that names a type which the statement has dropped no longer binds, and goes anyway.
@@ -154,7 +164,9 @@ record Views(SchemaEdit edit) {
         try {
             return bind(view).readsColumn(table.oid(), table.position(column.number()));
         } catch (SqlException error) {
-            if (error.state() == SqlState.UNDEFINED_OBJECT) return false;
+            edit.context().functions().checkInterrupt();
+            if (error.state() == SqlState.UNDEFINED_OBJECT || !view.reads(table.oid()))
+                return false;
             throw error;
         }
     }

@@ -76,7 +76,9 @@ public final class Arbiters {
                             keys.stream()
                                     .map(Arbiters::withArrows)
                                     .collect(toCollection(TreeSet::new)),
-                            predicate(Parser.parseExpression(withArrows(condition.sql())), scope),
+                            predicate(
+                                    Parser.parseExpression(withArrows(condition.sql())),
+                                    scope.forStoredText()),
                             scope);
         if (!matching.isEmpty()) return matching;
         throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, NO_INDEX);
@@ -124,7 +126,8 @@ public final class Arbiters {
             keys.add(
                     part.expression() == null
                             ? Identifiers.quote(table.column(part.column()).name())
-                            : scope.value(
+                            : scope.forStoredText()
+                                    .value(
                                             Parser.parseExpression(part.expression().sql()),
                                             Clause.INDEX_EXPRESSION)
                                     .sql());
@@ -137,7 +140,8 @@ public final class Arbiters {
         StoredExpression stored = index.predicate();
         return stored == null
                 || Implication.holds(
-                        condition, predicate(Parser.parseExpression(stored.sql()), scope));
+                        condition,
+                        predicate(Parser.parseExpression(stored.sql()), scope.forStoredText()));
     }
 
     private static Expression predicate(Expr condition, RowScope scope) {

@@ -89,6 +89,7 @@ record ViewRules(List<Default> defaults, List<Condition> conditions) {
                         new Default(
                                 position,
                                 binder.emptyScope()
+                                        .forStoredText()
                                         .assignment(
                                                 expr,
                                                 relation.columns().get(i),

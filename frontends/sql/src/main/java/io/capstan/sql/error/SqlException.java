@@ -20,7 +20,7 @@ public final class SqlException extends RuntimeException {
     private int position = NO_POSITION;
     private @Nullable String detail;
     private transient @Nullable FailingRow row;
-private @Nullable String hint;
+    private @Nullable String hint;
     private @Nullable String context;
     private @Nullable String raisedCode;
     private @Nullable String internalQuery;
@@ -178,8 +178,13 @@ private @Nullable String hint;
         return constraint;
     }
 
-/// Makes the row the detail.
-public SqlException withRow(FailingRow failing) { row = failing; return withDetail(failing.detail()); }
+    /// Makes the row the detail.
+    public SqlException withRow(FailingRow failing) {
+        row = failing;
+        return withDetail(failing.detail());
+    }
 
-public @Nullable FailingRow row() { return row; }
+    public @Nullable FailingRow row() {
+        return row;
+    }
 }

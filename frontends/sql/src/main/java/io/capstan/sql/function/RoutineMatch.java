@@ -115,6 +115,24 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
         return Optional.ofNullable(matches.get(best.getFirst()));
     }
 
+    /// The built-in functions whose types no routine of an `earlier` schema takes.
+    public static List<FunctionDefinition> notHiddenBy(
+            List<List<UserRoutine>> earlier, List<FunctionDefinition> builtIn, Shape shape) {
+        int count = shape.names().size();
+        List<FunctionDefinition> own =
+                earlier.stream()
+                        .flatMap(List::stream)
+                        .flatMap(routine -> of(routine, shape).stream())
+                        .map(RoutineMatch::asCalled)
+                        .toList();
+        return builtIn.stream()
+                .filter(each ->
+                        each.signature().accepts(count)
+                                && own.stream()
+                                        .noneMatch(other -> takeSameTypes(each, other, count)))
+                .toList();
+    }
+
     private static boolean takeSameTypes(
             FunctionDefinition one, FunctionDefinition other, int count) {
         return IntStream.range(0, count)

@@ -19,7 +19,7 @@ public record UserRoutine(
     ///
     /// @param sqlName with its schema, and quoted where SQL needs that
     /// @param isOfPresent whether it runs as of today in a transaction that reads the past
-public record Identity(int oid, String sqlName, boolean isVariadic, boolean isOfPresent) {}
+    public record Identity(int oid, String sqlName, boolean isVariadic, boolean isOfPresent) {}
 
     /// The body of a routine of the catalog.
     public interface Body {

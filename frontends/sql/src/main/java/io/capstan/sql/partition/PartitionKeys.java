@@ -23,7 +23,9 @@ public record PartitionKeys(TableDefinition table, List<RowExpression> parts) {
         return new PartitionKeys(
                 table,
                 texts(table).stream()
-                        .map(sql -> scope.value(Parser.parseExpression(sql), Clause.PARTITION_KEY))
+                        .map(sql ->
+                                scope.forStoredText()
+                                        .value(Parser.parseExpression(sql), Clause.PARTITION_KEY))
                         .toList());
     }
 

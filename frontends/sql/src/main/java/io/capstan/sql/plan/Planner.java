@@ -123,7 +123,7 @@ public final class Planner {
     }
 
     FunctionCatalog functions() {
-        return names.functions();
+        return names.forStoredText().functions();
     }
 
     Selectivity selectivity(BitSet own) {

@@ -35,6 +35,16 @@ public interface Namespace {
         return List.of();
     }
 
+    /// Those of [#routines] whose schemas precede `pg_catalog` in the search path.
+    default List<List<UserRoutine>> routinesBeforeBuiltIns(String name) {
+        return List.of();
+    }
+
+    /// The names for an expression of the catalog, in which nothing hides a built-in object.
+    default Namespace forStoredText() {
+        return this;
+    }
+
     /// Whether a name of three parts may start with `database`.
     default boolean isCurrentDatabase(String database) {
         return false;

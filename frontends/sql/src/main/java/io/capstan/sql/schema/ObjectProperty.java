@@ -21,6 +21,9 @@ public enum ObjectProperty {
     COLUMN_TUNING(53),
     /// What a commit does to a temporary table, unless it keeps the rows.
     ON_COMMIT(54),
+
+    /// The oids of [ViewBindings#searchPath], and then those of [ViewBindings#objects].
+    VIEW_BINDINGS(55),
     /// The oids of the foreign keys, from or to the table, that writes to it do not enforce.
     DISABLED_FOREIGN_KEYS(2);
 

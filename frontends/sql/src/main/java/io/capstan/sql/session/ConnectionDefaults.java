@@ -41,9 +41,13 @@ final class ConnectionDefaults {
         retryAtMicros = NEVER;
         List<Entry> shared = read(new StoredSettings(null), keyspaces);
         List<Entry> own = read(new StoredSettings(context.database().name()), keyspaces);
-        try { context.access().requireRightToConnect(context.database().name(), DatabaseAccess.in(own)); } catch (SqlException refusal) {
-retryAtMicros = 0; // A session that is open already is refused each statement.
-throw refusal; }
+        try {
+            context.access()
+                    .requireRightToConnect(context.database().name(), DatabaseAccess.in(own));
+        } catch (SqlException refusal) {
+            retryAtMicros = 0; // A session that is open already is refused each statement.
+            throw refusal;
+        }
         Map<String, String> values = new LinkedHashMap<>();
         for (String role : List.of("", context.activity().user()))
             for (List<Entry> entries : List.of(shared, own))

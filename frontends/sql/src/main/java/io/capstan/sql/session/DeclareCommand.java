@@ -64,7 +64,7 @@ final class DeclareCommand implements Plan {
 
     void open(@Nullable Object[] parameters) {
         if (declare.options().held()) context.requireUnrestricted("create a cursor WITH HOLD");
-Cursors cursors = context.state().cursors();
+        Cursors cursors = context.state().cursors();
         cursors.requireRoomFor(declare.name());
         StatementResult rows = plan.runAsCursor(parameters);
         if (declare.options().held()) cursors.hold(rows, context.memoryLimitBytes());

@@ -1,7 +1,6 @@
 package io.capstan.sql.session;
 
 import io.capstan.sql.activity.PasswordMask;
-import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.StatementKey;
 import io.capstan.sql.activity.StatementRun;
 import io.capstan.sql.error.SqlErrors;
@@ -26,13 +25,13 @@ final class MeasuredStatement {
     private final StatementKey key;
     private final StatementRun.Kind kind;
     private final boolean hidesConstants;
-private final boolean isCall;
+    private final boolean isCall;
 
     MeasuredStatement(SessionContext context, Statement statement, StatementText text) {
         this.context = context;
         this.text = text;
         kind = kindOf(statement);
-isCall = statement instanceof Command.Call;
+        isCall = statement instanceof Command.Call;
         hidesConstants = hidesConstants(statement);
         long queryId = text.fingerprint();
         if (!hidesConstants && !(statement instanceof TransactionControl))
@@ -47,7 +46,8 @@ isCall = statement instanceof Command.Call;
                 || statement instanceof Command.Prepare
                 || statement instanceof Command.Execute
                 || statement instanceof Command.DeclareCursor
-                || statement instanceof Command.Notify || statement instanceof Command.Call
+                || statement instanceof Command.Notify
+                || statement instanceof Command.Call
                 || statement instanceof Command.ChangeRoles;
     }
 
@@ -71,7 +71,9 @@ isCall = statement instanceof Command.Call;
 
     private String query() {
         return shortened(
-                hidesConstants ? text.withoutConstants(MAX_KEPT_CHARACTERS) : PasswordMask.apply(text.text()),
+                hidesConstants
+                        ? text.withoutConstants(MAX_KEPT_CHARACTERS)
+                        : PasswordMask.apply(text.text()),
                 MAX_KEPT_CHARACTERS);
     }
 
@@ -80,7 +82,8 @@ isCall = statement instanceof Command.Call;
         long leastMillis = context.settings().parsed().logMinDurationMillis();
         if (leastMillis < 0 || micros < leastMillis * 1000) return;
         String shown =
-                shortened(isCall ? query() : PasswordMask.apply(text.text()), MAX_LOGGED_CHARACTERS);
+                shortened(
+                        isCall ? query() : PasswordMask.apply(text.text()), MAX_LOGGED_CHARACTERS);
         context.directory()
                 .statements()
                 .log(

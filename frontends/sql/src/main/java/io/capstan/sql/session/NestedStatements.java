@@ -68,7 +68,8 @@ final class NestedStatements {
         context.deadline().requireThread();
         Statement syntax = statement.syntax();
         StatementNames.requireAllowed(syntax, frame.isReadOnly());
-if (changesSession(syntax)) context.requireUnrestricted("execute " + StatementNames.of(syntax));
+        if (changesSession(syntax))
+            context.requireUnrestricted("execute " + StatementNames.of(syntax));
         if (syntax instanceof Ddl ddl && ConcurrentIndexes.handles(ddl))
             throw SqlErrors.of(
                     SqlState.ACTIVE_SQL_TRANSACTION,
@@ -228,7 +229,11 @@ if (changesSession(syntax)) context.requireUnrestricted("execute " + StatementNa
         return SqlType.record(fields);
     }
 
-private static boolean changesSession(Statement syntax) {
-return syntax instanceof Command.Prepare || syntax instanceof Command.Deallocate || syntax instanceof Command.Discard || syntax instanceof Command.Listen || syntax instanceof Command.Unlisten;
-}
+    private static boolean changesSession(Statement syntax) {
+        return syntax instanceof Command.Prepare
+                || syntax instanceof Command.Deallocate
+                || syntax instanceof Command.Discard
+                || syntax instanceof Command.Listen
+                || syntax instanceof Command.Unlisten;
+    }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.StatementBinder;
@@ -23,6 +22,7 @@ import io.capstan.sql.type.time.Interval;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /// AS OF SYSTEM TIME: the read-only transactions through which a session reads the past. Each has
 /// the catalog of its time too, so tables can be read that were dropped or changed since.
@@ -36,10 +36,12 @@ final class PastReads {
 
     private @Nullable SqlTransaction begun;
 
-/// Whether the transaction as a whole has the clause.
-boolean hasBegun(SqlTransaction transaction) { return transaction.equals(begun); }
+    /// Whether the transaction as a whole has the clause.
+    boolean hasBegun(SqlTransaction transaction) {
+        return transaction.equals(begun);
+    }
 
-boolean isEmpty() {
+    boolean isEmpty() {
         return openByUnixMillis.isEmpty();
     }
 
@@ -73,7 +75,7 @@ boolean isEmpty() {
         settings.set(Setting.TRANSACTION_ISOLATION.sqlName(), "repeatable read", true);
         settings.set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
         state.startWith(open(unixMillis(time, context), context));
-state.pastReads().begun = state.started();
+        state.pastReads().begun = state.started();
     }
 
     private static SqlTransaction open(long unixMillis, SessionContext context) {

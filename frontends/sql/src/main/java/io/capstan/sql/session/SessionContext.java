@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import java.util.function.Supplier;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
@@ -50,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The session as its statements see it.
@@ -193,20 +193,36 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public SqlCatalog catalogOfRights() {
         return today.catalog();
-}
+    }
 
-@Override public @Nullable SqlCatalog laterCatalog() { return today.laterCatalog(); }
+    @Override
+    public @Nullable SqlCatalog laterCatalog() {
+        return today.laterCatalog();
+    }
 
-TodaysRights today() { return today; }
+    TodaysRights today() {
+        return today;
+    }
 
-@Override public <T> T keepingSettings(Supplier<T> work) {
-Settings.Snapshot before = settings.snapshot();
-try { return work.get(); } finally { settings.restore(before); }
-}
+    @Override
+    public <T> T keepingSettings(Supplier<T> work) {
+        Settings.Snapshot before = settings.snapshot();
+        try {
+            return work.get();
+        } finally {
+            settings.restore(before);
+        }
+    }
 
-@Override public void runAsOwnerOf(TableDefinition table, Runnable action) { routines().runAsOwnerOf(table.oid(), action); }
+    @Override
+    public void runAsOwnerOf(TableDefinition table, Runnable action) {
+        routines().runAsOwnerOf(table.oid(), action);
+    }
 
-@Override public void requireUnrestricted(String action) { access.requireUnrestricted(action); }
+    @Override
+    public void requireUnrestricted(String action) {
+        access.requireUnrestricted(action);
+    }
 
     Database database() {
         return database;
@@ -382,7 +398,8 @@ try { return work.get(); } finally { settings.restore(before); }
                         ? settings.parsed().searchPath()
                         : access.usable(settings.parsed().searchPath());
         CatalogNamespace own = names.of(catalog, searchPath);
-return today.isInRoutine() ? today.names(own) : own;
+        if (today.isInRoutine()) own = today.names(own);
+        return routines != null && routines.isInStandardBody() ? own.forStoredText() : own;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.function.UserRoutine;
 import io.capstan.core.request.Outcome;
 import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.binder.StatementBinder;
@@ -78,6 +77,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private int atomicCalls;
 
     private int subtransactions;
+    private boolean isInStandardBody;
     private int calls;
     private int cursorNumber;
     private @Nullable CatalogNamespace names;
@@ -90,6 +90,11 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         this.context = session.context();
         this.held = new HeldInserts(context);
         this.statements = new NestedStatements(session, held);
+    }
+
+    /// Whether the names of the running routine got their meaning when it was created.
+    boolean isInStandardBody() {
+        return isInStandardBody;
     }
 
     boolean isRunning() {
@@ -124,12 +129,19 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
         requireThread();
         context.access().requireExecute(oid);
-if (!context.transaction().readsThePast()) return invoke(oid, arguments, results);
-boolean byPolicy = arguments.call().definition().body() instanceof UserRoutine.Body body && body.identity().isOfPresent();
-try { return context.today().<@Nullable Object>call(oid, byPolicy, () -> invoke(oid, arguments, results)); } finally { names = null; }
-}
+        if (!context.transaction().readsThePast()) return invoke(oid, arguments, results);
+        boolean byPolicy =
+                arguments.call().definition().body() instanceof UserRoutine.Body body
+                        && body.identity().isOfPresent();
+        try {
+            return context.today()
+                    .<@Nullable Object>call(oid, byPolicy, () -> invoke(oid, arguments, results));
+        } finally {
+            names = null;
+        }
+    }
 
-private @Nullable Object invoke(int oid, Arguments arguments, @Nullable ResultSet results) {
+    private @Nullable Object invoke(int oid, Arguments arguments, @Nullable ResultSet results) {
         ResolvedCall call = arguments.call();
         if (frames.isEmpty()) held.forgetPlans();
         return this.<@Nullable Object>run(
@@ -218,6 +230,8 @@ private @Nullable Object invoke(int oid, Arguments arguments, @Nullable ResultSe
                         && !options.isSecurityDefiner();
         StatementResult enclosing = context.state().cursors().suspendRunning();
         if (!mayCommit) atomicCalls++;
+        boolean outer = isInStandardBody;
+        setInStandardBody(routine.body().language() == RoutineDefinition.Language.STANDARD);
         try {
             Supplier<T> whole =
                     options.settings().isEmpty()
@@ -227,18 +241,31 @@ private @Nullable Object invoke(int oid, Arguments arguments, @Nullable ResultSe
         } catch (StackOverflowError _) {
             throw StackGuard.exceeded();
         } finally {
+            setInStandardBody(outer);
             if (!mayCommit) atomicCalls--;
             context.state().cursors().setRunning(enclosing);
         }
     }
 
     /// The rows that earlier triggers have inserted are still the caller's.
-void runAsOwnerOf(int oid, Runnable work) {
-held.write();
-var _ = asOwner(oid, () -> { work.run(); return oid; });
-}
+    void runAsOwnerOf(int oid, Runnable work) {
+        held.write();
+        context.releaseHeldRows();
+        var _ =
+                asOwner(
+                        oid,
+                        () -> {
+                            work.run();
+                            return oid;
+                        });
+    }
 
-/// The owner may use other schemas of the search path.
+    private void setInStandardBody(boolean isIn) {
+        if (isIn != isInStandardBody) names = null;
+        isInStandardBody = isIn;
+    }
+
+    /// The owner may use other schemas of the search path.
     private <T extends @Nullable Object> T asOwner(int oid, Supplier<T> body) {
         names = null;
         try {

@@ -2,77 +2,100 @@ package io.capstan.sql.session;
 
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.RoutineDefinition;
-import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.table.CatalogNamespace;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a transaction with an old snapshot from using rights that have been taken away since.
 ///
-/// After BEGIN AS OF SYSTEM TIME, all that decides about access is today's: privileges, policies with
-/// their subqueries and routines, and the SECURITY DEFINER routines of other roles.
+/// After BEGIN AS OF SYSTEM TIME, all that decides about access is today's: privileges, policies
+/// with their subqueries and routines, and the SECURITY DEFINER routines of other roles.
 final class TodaysRights {
-/// After this time, an open transaction notices a revocation through another node.
-private static final long MAX_AGE_MICROS = 250_000;
+    /// After this time, an open transaction notices a revocation through another node.
+    private static final long MAX_AGE_MICROS = 250_000;
 
-private final SessionContext context;
-private @Nullable SqlCatalog catalog;
-private @Nullable CatalogNamespace pastNames;
-private @Nullable CatalogNamespace presentNames;
-private long readAtMicros;
-private boolean isInRoutine;
+    private final SessionContext context;
+    private @Nullable SqlCatalog catalog;
+    private @Nullable CatalogNamespace pastNames;
+    private @Nullable CatalogNamespace presentNames;
+    private long readAtMicros;
+    private boolean isInRoutine;
 
-TodaysRights(SessionContext context) { this.context = context; }
+    TodaysRights(SessionContext context) {
+        this.context = context;
+    }
 
-void beginAttempt() { catalog = null; presentNames = null; }
+    void beginAttempt() {
+        catalog = null;
+        presentNames = null;
+    }
 
-SqlCatalog catalog() {
-if (!context.transaction().readsThePast()) return context.transaction().catalog();
-if (catalog == null) catalog = readNewest();
-return catalog;
-}
+    SqlCatalog catalog() {
+        if (!context.transaction().readsThePast()) return context.transaction().catalog();
+        if (catalog == null) catalog = readNewest();
+        return catalog;
+    }
 
-@Nullable SqlCatalog laterCatalog() {
-if (context.settings().isolation() == Isolation.READ_COMMITTED || context.transaction().readsThePast()) return null;
-long ageMicros = context.deadline().startMicros() - Math.max(readAtMicros, context.state().startMicros());
-SqlCatalog newest = ageMicros > MAX_AGE_MICROS ? readNewest() : context.database().cachedCatalog();
-return newest.version() > context.transaction().catalog().version() ? newest : null;
-}
+    @Nullable SqlCatalog laterCatalog() {
+        if (context.settings().isolation() == Isolation.READ_COMMITTED
+                || context.transaction().readsThePast()) return null;
+        long ageMicros =
+                context.deadline().startMicros()
+                        - Math.max(readAtMicros, context.state().startMicros());
+        SqlCatalog newest =
+                ageMicros > MAX_AGE_MICROS ? readNewest() : context.database().cachedCatalog();
+        return newest.version() > context.transaction().catalog().version() ? newest : null;
+    }
 
-private SqlCatalog readNewest() {
-context.deadline().requireThread();
-SqlCatalog newest = context.database().newestCatalogOf(context.database().name());
-readAtMicros = context.deadline().startMicros();
-return newest;
-}
+    private SqlCatalog readNewest() {
+        context.deadline().requireThread();
+        SqlCatalog newest = context.database().newestCatalogOf(context.database().name());
+        readAtMicros = context.deadline().startMicros();
+        return newest;
+    }
 
-/// The names for policies. An imported snapshot also applies to their subqueries.
-CatalogNamespace names(CatalogNamespace own) {
-if (!context.transaction().readsThePast() || own.equals(presentNames)) return own;
-if (!hasChosenTime()) return own.with(catalog());
-if (presentNames == null || !own.equals(pastNames))
-presentNames = own.ofPresent(context.state().pastReads().present(context));
-pastNames = own;
-return presentNames;
-}
+    /// The names for policies. An imported snapshot also applies to their subqueries.
+    CatalogNamespace names(CatalogNamespace own) {
+        if (!context.transaction().readsThePast() || own.isOfPresent()) return own;
+        if (!hasChosenTime()) return own.with(catalog());
+        if (presentNames == null || !own.equals(pastNames))
+            presentNames = own.ofPresent(context.state().pastReads().present(context));
+        pastNames = own;
+        return presentNames;
+    }
 
-private boolean hasChosenTime() { return context.state().pastReads().hasBegun(context.transaction()); }
+    private boolean hasChosenTime() {
+        return context.state().pastReads().hasBegun(context.transaction());
+    }
 
-/// Whether a routine is running with today's definitions and rows.
-boolean isInRoutine() { return isInRoutine; }
+    /// Whether a routine is running with today's definitions and rows.
+    boolean isInRoutine() {
+        return isInRoutine;
+    }
 
-<T extends @Nullable Object> T call(int oid, boolean byPolicy, Supplier<T> routine) {
-if (isInRoutine || !hasChosenTime() || (!byPolicy && runsInThePast(oid))) return routine.get();
-isInRoutine = true;
-try { return routine.get(); } finally { isInRoutine = false; }
-}
+    <T extends @Nullable Object> T call(int oid, boolean byPolicy, Supplier<T> routine) {
+        if (isInRoutine || !hasChosenTime() || (!byPolicy && runsInThePast(oid)))
+            return routine.get();
+        isInRoutine = true;
+        try {
+            return routine.get();
+        } finally {
+            isInRoutine = false;
+        }
+    }
 
-/// An earlier body is refused, because a view may have it mask values.
-private boolean runsInThePast(int oid) {
-RoutineDefinition old = CompiledRoutines.definition(oid, context.names());
-if (context.access().rights().administers(old)) return true;
-if (old.options().isSecurityDefiner()) return false;
-if (catalog().object(RoutineDefinition.class, oid).filter(now -> now.body().equals(old.body())).isPresent()) return true;
-throw context.access().denial("permission denied for function " + old.name()).withDetail("It has been changed or dropped since that time.");
-}
+    /// An earlier body is refused, because a view may have it mask values.
+    private boolean runsInThePast(int oid) {
+        RoutineDefinition old = CompiledRoutines.definition(oid, context.names());
+        if (context.access().rights().administers(old)) return true;
+        if (old.options().isSecurityDefiner()) return false;
+        if (catalog()
+                .object(RoutineDefinition.class, oid)
+                .filter(now -> now.body().equals(old.body()))
+                .isPresent()) return true;
+        throw context.access()
+                .denial("permission denied for function " + old.name())
+                .withDetail("It has been changed or dropped since that time.");
+    }
 }

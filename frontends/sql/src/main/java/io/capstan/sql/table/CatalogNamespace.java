@@ -62,10 +62,12 @@ public final class CatalogNamespace implements Namespace {
     /// What the tables are read through, if the names are those of an earlier time.
     private @Nullable SqlTransaction past;
 
-private boolean isOfPresent;
+    private boolean isOfPresent;
 
     private @Nullable FunctionCatalog functions;
-    private @Nullable FunctionCatalog functionsOfViews;
+    private VisibleObjects visible;
+    private @Nullable CatalogNamespace forStoredText;
+    private final Map<Integer, Namespace> views = new LinkedHashMap<>();
 
     private final Map<Integer, PartitionMap> partitionMaps = new LinkedHashMap<>();
 
@@ -74,6 +76,7 @@ private boolean isOfPresent;
             SqlCatalog catalog, List<String> searchPath, Database database, Namespace builtIns) {
         this.catalog = catalog;
         this.searchPath = searchPath;
+        this.visible = VisibleObjects.all(searchPath);
         this.database = database;
         this.builtIns = builtIns;
     }
@@ -92,23 +95,29 @@ private boolean isOfPresent;
 
     public CatalogNamespace withoutSearchPath() {
         return withSearchPath(List.of());
-}
+    }
 
-private CatalogNamespace withSearchPath(List<String> path) {
-var names = new CatalogNamespace(catalog, path, database, builtIns);
-names.past = past;
-names.isOfPresent = isOfPresent;
-return names;
-}
+    private CatalogNamespace withSearchPath(List<String> path) {
+        var names = new CatalogNamespace(catalog, path, database, builtIns);
+        names.past = past;
+        names.isOfPresent = isOfPresent;
+        return names;
+    }
 
-/// Today's names and rows, for a session whose transaction reads the past.
-public CatalogNamespace ofPresent(SqlTransaction present) {
-CatalogNamespace names = readThrough(present);
-names.isOfPresent = true;
-return names;
-}
+    /// Today's names and rows, for a session whose transaction reads the past.
+    public CatalogNamespace ofPresent(SqlTransaction present) {
+        CatalogNamespace names = readThrough(present);
+        names.isOfPresent = true;
+        return names;
+    }
 
-CatalogRoutines allRoutines() { return new CatalogRoutines(catalog, builtIns.functions(), isOfPresent); }
+    public boolean isOfPresent() {
+        return isOfPresent;
+    }
+
+    CatalogRoutines allRoutines() {
+        return new CatalogRoutines(catalog, builtIns.functions(), isOfPresent);
+    }
 
     public CatalogNamespace readThrough(SqlTransaction earlier) {
         CatalogNamespace names = with(earlier.catalog());
@@ -174,28 +183,32 @@ CatalogRoutines allRoutines() { return new CatalogRoutines(catalog, builtIns.fun
 
     @Override
     public FunctionCatalog functions() {
-        if (functions == null) functions = functionsIn(searchPath);
+        if (functions == null) functions = functionsAmong(visible);
         return functions;
     }
 
-    /// With the user's operators of these schemas.
-    FunctionCatalog functionsIn(List<String> schemas) {
-        return new CatalogOperators(allRoutines())
-                .added(schemas);
+    FunctionCatalog functionsAmong(VisibleObjects objects) {
+        return new CatalogOperators(allRoutines()).added(objects);
     }
 
-    /// A view's text names its operators without their schemas, whatever the reader's search path
-    /// is.
-    FunctionCatalog functionsOfViews() {
-        if (functionsOfViews == null)
-            functionsOfViews =
-                    functionsIn(catalog.schemas().stream().map(SchemaDefinition::name).toList());
-        return functionsOfViews;
+    @Override
+    public CatalogNamespace forStoredText() {
+        if (forStoredText == null) {
+            forStoredText = withSearchPath(searchPath);
+            forStoredText.visible = VisibleObjects.inStoredText(searchPath, builtIns.functions());
+            forStoredText.forStoredText = forStoredText;
+        }
+        return forStoredText;
+    }
+
+    @Override
+    public List<List<UserRoutine>> routinesBeforeBuiltIns(String name) {
+        return allRoutines().named(null, name, visible.beforeBuiltIns());
     }
 
     @Override
     public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
-        return allRoutines().named(schema, name, searchPath);
+        return allRoutines().named(schema, name, visible);
     }
 
     @Override
@@ -226,7 +239,10 @@ CatalogRoutines allRoutines() { return new CatalogRoutines(catalog, builtIns.fun
     @Override
     public Optional<Relation> relation(@Nullable String schema, String name) {
         Optional<Relation> found = lookUp(schema, name);
-        if (past != null && !isOfPresent && found.isPresent() && found.get() instanceof VirtualTable)
+        if (past != null
+                && !isOfPresent
+                && found.isPresent()
+                && found.get() instanceof VirtualTable)
             throw SqlException.unsupported("reading \"" + name + "\" AS OF SYSTEM TIME")
                     .withHint("BEGIN AS OF SYSTEM TIME shows the system tables of that time.");
         return found;
@@ -264,21 +280,31 @@ CatalogRoutines allRoutines() { return new CatalogRoutines(catalog, builtIns.fun
 
     @Override
     public Optional<Collation> collation(@Nullable String schema, String name) {
-        return (schema == null ? searchPath : List.of(schema))
-                .stream()
-                        .flatMap(each -> catalog.schema(each).stream())
-                        .flatMap(each ->
-                                catalog.named(CollationDefinition.class, each.oid(), name).stream())
-                        .findFirst()
-                        .flatMap(found -> catalog.types().collation(found.oid()));
+        return collation(schema, name, visible);
+    }
+
+    Optional<Collation> collation(@Nullable String schema, String name, VisibleObjects objects) {
+        return objects.schemas(schema).stream()
+                .flatMap(each -> catalog.schema(each).stream())
+                .flatMap(
+                        each -> catalog.named(CollationDefinition.class, each.oid(), name).stream())
+                .filter(found -> schema != null || objects.byBareName().test(found))
+                .findFirst()
+                .flatMap(found -> catalog.types().collation(found.oid()));
     }
 
     @Override
     public Namespace forView(View view) {
         database.waitLimit().requireThread(); // to plan what a view hides
-        return catalog.storedQuery(view.oid())
-                .<Namespace>map(definition -> new ViewNamespace(this, definition))
-                .orElse(this);
+        Namespace names = views.get(view.oid());
+        if (names == null) {
+            names =
+                    catalog.storedQuery(view.oid())
+                            .<Namespace>map(definition -> ViewNamespace.of(this, definition))
+                            .orElse(this);
+            views.put(view.oid(), names);
+        }
+        return names;
     }
 
     /// The table, view or sequence that a statement wants to change. System relations are refused.

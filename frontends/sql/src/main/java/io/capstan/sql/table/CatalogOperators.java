@@ -14,30 +14,37 @@ import java.util.stream.Stream;
 /// Adds the operators of a catalog to the built-in ones. Each has the name `schema.symbol`, and its
 /// bare symbol if the search path finds it.
 record CatalogOperators(CatalogRoutines routines) {
-    FunctionCatalog added(List<String> searchPath) {
+    FunctionCatalog added(VisibleObjects visible) {
         SqlCatalog catalog = routines.catalog();
-        List<OperatorDefinition> operators = catalog.objects(OperatorDefinition.class);
+        List<OperatorDefinition> operators =
+                catalog.objects(OperatorDefinition.class).stream()
+                        .filter(visible.byFullName())
+                        .toList();
         if (operators.isEmpty()) return routines.builtIns();
         List<FunctionDefinition> added = new ArrayList<>();
         for (OperatorDefinition operator : operators)
             added.add(callable(operator, schemaOf(operator) + "." + operator.name()));
-        for (String schema : searchPath) {
+        FunctionCatalog builtIns = routines.builtIns();
+        for (String schema : visible.searchPath()) {
             for (OperatorDefinition operator : operators) {
-                if (!schemaOf(operator).equals(schema)) continue;
+                if (!schemaOf(operator).equals(schema) || !visible.byBareName().test(operator))
+                    continue;
+
                 boolean hidden =
-                        Stream.concat(
-                                        routines.builtIns().overloads(operator.name()).stream(),
-                                        added.stream())
-                                .anyMatch(other ->
-                                        other.name().equals(operator.name())
-                                                && other.signature().parameters().stream()
-                                                        .map(Signature.Part::type)
-                                                        .toList()
-                                                        .equals(operator.operands()));
+                        Stream.concat(builtIns.overloads(operator.name()).stream(), added.stream())
+                                .anyMatch(other -> hides(other, operator));
                 if (!hidden) added.add(callable(operator, operator.name()));
             }
         }
-        return routines.builtIns().withAll(added);
+        return builtIns.withAll(added);
+    }
+
+    private static boolean hides(FunctionDefinition other, OperatorDefinition operator) {
+        return other.name().equals(operator.name())
+                && other.signature().parameters().stream()
+                        .map(Signature.Part::type)
+                        .toList()
+                        .equals(operator.operands());
     }
 
     private String schemaOf(OperatorDefinition operator) {
@@ -54,7 +61,8 @@ record CatalogOperators(CatalogRoutines routines) {
                                 + "."
                                 + operator.name()
                                 + ")",
-                        false, routines.areOfPresent());
+                        false,
+                        routines.areOfPresent());
         return new FunctionDefinition(
                 Signature.of(name, operator.operands(), operator.result()),
                 function.volatility(),

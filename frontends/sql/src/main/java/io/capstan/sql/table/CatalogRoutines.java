@@ -24,21 +24,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the routines of a catalog for calls. Temporary ones are found only by `pg_temp.name`.
 public record CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns, boolean areOfPresent) {
-public CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) { this(catalog, builtIns, false); }
+    public CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) {
+        this(catalog, builtIns, false);
+    }
 
     /// The routines of this name in `schema`, or in each schema of the search path that has any.
-    public List<List<UserRoutine>> named(
-            @Nullable String schema, String name, List<String> searchPath) {
+    List<List<UserRoutine>> named(@Nullable String schema, String name, VisibleObjects visible) {
         if (catalog.objects().isEmpty()) return List.of();
         Stream<String> schemas =
                 schema != null
                         ? Stream.of(schema)
-                        : searchPath.stream()
+                        : visible.searchPath().stream()
                                 .filter(each -> !SchemaDefinition.namesTemporary(each))
                                 .distinct();
         return schemas.flatMap(each -> catalog.schema(each).stream())
                 .map(each ->
                         catalog.named(RoutineDefinition.class, each.oid(), name).stream()
+                                .filter(visible.in(schema))
                                 .map(this::callable)
                                 .toList())
                 .filter(found -> !found.isEmpty())
@@ -54,7 +56,8 @@ public CatalogRoutines(SqlCatalog catalog, FunctionCatalog builtIns) { this(cata
                 new UserRoutine.Identity(
                         routine.oid(),
                         sqlName(catalog, routine),
-                        !passed.isEmpty() && passed.getLast().mode() == RoutineDdl.Mode.VARIADIC, areOfPresent);
+                        !passed.isEmpty() && passed.getLast().mode() == RoutineDdl.Mode.VARIADIC,
+                        areOfPresent);
         var definition =
                 new FunctionDefinition(
                         new Signature(

@@ -168,6 +168,7 @@ public final class ObjectUses {
                 binder,
                 () ->
                         binder.scope(table.name(), names.relation(table).columns())
+                                .forStoredText()
                                 .value(Parser.parseExpression(expression.sql()), Clause.CHECK));
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.relation.Namespace;
@@ -7,6 +8,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.ViewBindings;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
@@ -14,11 +16,62 @@ import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves the names in a view's query to the relations and columns that they meant when the view
-/// was created, whatever the reader's search path is.
-record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Namespace {
+/// Resolves the names in a view's query to what they meant when the view was created, whatever the
+/// reader's search path is.
+record ViewNamespace(
+        CatalogNamespace names,
+        ViewDefinition view,
+        VisibleObjects visible,
+        FunctionCatalog functions)
+        implements Namespace {
+    private ViewNamespace(CatalogNamespace names, ViewDefinition view, VisibleObjects visible) {
+        this(names, view, visible, names.functionsAmong(visible));
+    }
+
+    static ViewNamespace of(CatalogNamespace names, ViewDefinition view) {
+        List<VisibleObjects> choices =
+                ViewBindings.of(names.catalog(), view.oid())
+                        .map(stored -> List.of(VisibleObjects.of(stored)))
+                        .orElseGet(() ->
+                                VisibleObjects.guessesFor(
+                                                view,
+                                                names.catalog(),
+                                                names.allRoutines().builtIns())
+                                        .toList());
+        for (VisibleObjects choice : choices) {
+            var candidate = new ViewNamespace(names, view, choice);
+            if (choices.size() == 1
+                    || ExplicitViewText.fits(names.view(view), view.sql(), candidate))
+                return candidate;
+        }
+        return new ViewNamespace(names, view, choices.getFirst());
+    }
+
+    /// For the defaults of the routines that the view calls, which can change after it.
+    @Override
+    public Namespace forStoredText() {
+        return new ViewNamespace(
+                names,
+                view,
+                VisibleObjects.inStoredText(visible.searchPath(), names.allRoutines().builtIns()));
+    }
+
+    /// Neither the search path nor the temporary objects of the reader count.
+    private <T> Optional<T> find(@Nullable String schema, Function<String, Optional<T>> lookUp) {
+        if (schema != null) return lookUp.apply(schema);
+        return Stream.of(
+                        List.of(CatalogNamespace.SYSTEM_SCHEMA),
+                        visible.searchPath(),
+                        List.of("information_schema"))
+                .flatMap(List::stream)
+                .flatMap(each -> lookUp.apply(each).stream())
+                .findFirst();
+    }
+
     @Override
     public Optional<Relation> relation(@Nullable String schema, String name) {
         SqlCatalog catalog = names.catalog();
@@ -30,9 +83,7 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
                 return Optional.of(names.relation(found, dependency.lastColumnNumber()));
             }
         }
-        // A temporary table of the reader must not take the place of a system table.
-        return names.relation(schema == null ? CatalogNamespace.SYSTEM_SCHEMA : schema, name)
-                .or(() -> names.relation(schema, name));
+        return find(schema, each -> names.relation(each, name));
     }
 
     /// Today's owner and privileges do not vouch for a query that the view had earlier.
@@ -52,12 +103,12 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
 
     @Override
     public Optional<SqlType> type(@Nullable String schema, String name) {
-        return names.type(schema, name);
+        return find(schema, each -> names.type(each, name));
     }
 
     @Override
     public Optional<Collation> collation(@Nullable String schema, String name) {
-        return names.collation(schema, name);
+        return names.collation(schema, name, visible);
     }
 
     @Override
@@ -76,18 +127,18 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
     }
 
     @Override
-    public FunctionCatalog functions() {
-        return names.functionsOfViews();
+    public List<List<UserRoutine>> routinesBeforeBuiltIns(String name) {
+        return names.allRoutines().named(null, name, visible.beforeBuiltIns());
     }
 
     @Override
     public List<List<UserRoutine>> routines(@Nullable String schema, String name) {
-        return names.routines(schema, name);
+        return names.allRoutines().named(schema, name, visible);
     }
 
     @Override
     public Optional<NamedObject> searchObject(TypeKind kind, @Nullable String schema, String name) {
-        return names.searchObject(kind, schema, name);
+        return find(schema, each -> names.searchObject(kind, each, name));
     }
 
     @Override

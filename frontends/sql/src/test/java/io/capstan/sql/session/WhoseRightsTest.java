@@ -2,7 +2,6 @@ package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.sql.session.TestDatabase;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,125 +9,178 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// No side path gives a role more than it may select today.
 class WhoseRightsTest {
-private final TestDatabase root = new TestDatabase();
-private final TestDatabase ann = root.connect();
+    private final TestDatabase root = new TestDatabase();
+    private final TestDatabase ann = root.connect();
 
-@BeforeEach void createCards() {
-root.execute("""
-    create role ann; create schema ann authorization ann;
-    create table cards (id int primary key, name text, pin text);
-    insert into cards values (1, 'a', 'secret'); grant all on cards to ann
-    """);
-ann.execute("set role ann");
-}
+    @BeforeEach
+    void createCards() {
+        root.execute(
+                """
+                create role ann; create schema ann authorization ann;
+                create table cards (id int primary key, name text, pin text);
+                insert into cards values (1, 'a', 'secret'); grant all on cards to ann
+                """);
+        ann.execute("set role ann");
+    }
 
-private String beginBefore(String change) {
-root.execute("select pg_sleep(0.003)");
-String then = root.rows("select now()").getFirst();
-root.execute("select pg_sleep(0.003);" + change);
-root.execute("select pg_sleep(0.003)");
-return "begin as of system time '" + then + "';";
-}
+    private String beginBefore(String change) {
+        root.execute("select pg_sleep(0.003)");
+        String then = root.rows("select now()").getFirst();
+        root.execute("select pg_sleep(0.003);" + change);
+        root.execute("select pg_sleep(0.003)");
+        return "begin as of system time '" + then + "';";
+    }
 
-@Test void aCascadeRunsAsTheOwnerOfTheChild() {
-ann.execute("""
-    create table ran (who text); create table child (id int references cards on delete cascade);
-    create function note() returns trigger language plpgsql as 'begin insert into ann.ran values (current_user); return old; end';
-    create trigger note before delete on child for each row execute function note();
-    insert into child values (1)
-    """);
-root.execute("delete from cards");
-assertThat(ann.rows("table ran")).containsExactly("ann");
-}
+    @Test
+    void aCascadeRunsAsTheOwnerOfTheChild() {
+        ann.execute(
+                """
+                create table ran (who text); create table child (id int references cards on delete cascade);
+                create function note() returns trigger language plpgsql as 'begin insert into ann.ran values (current_user); return old; end';
+                create trigger note before delete on child for each row execute function note();
+                insert into child values (1)
+                """);
+        root.execute("delete from cards");
+        assertThat(ann.rows("table ran")).containsExactly("ann");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"insert into ann.log values (1)", "create temp table cards ()", "prepare p as select 1", "declare c cursor with hold for select 1", "listen a", "reset role"})
-void aRefreshLeavesNothingInItsSession(String action) {
-ann.execute("""
-    create table log (n int);
-    create function late() returns trigger language plpgsql as 'begin return null; end';
-    create constraint trigger late after insert on log initially deferred for each row execute function late();
-    create function run(text) returns int language plpgsql as 'begin execute $1; return 1; end'
-    """);
-ann.execute("create materialized view m as select run('" + action + "') with no data");
-assertThat(root.outcome("refresh materialized view ann.m")).isEqualTo("42501");
-}
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "insert into ann.log values (1)",
+                "create temp table cards ()",
+                "prepare p as select 1",
+                "declare c cursor with hold for select 1",
+                "listen a",
+                "reset role"
+            })
+    void aRefreshLeavesNothingInItsSession(String action) {
+        ann.execute(
+                """
+                create table log (n int);
+                create function late() returns trigger language plpgsql as 'begin return null; end';
+                create constraint trigger late after insert on log initially deferred for each row execute function late();
+                create function run(text) returns int language plpgsql as 'begin execute $1; return 1; end'
+                """);
+        ann.execute("create materialized view m as select run('" + action + "') with no data");
+        assertThat(root.outcome("refresh materialized view ann.m")).isEqualTo("42501");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"reindex table ann.t", "check table ann.t", "analyze ann.t", "vacuum full ann.t", "alter table ann.t alter m type text", "create index concurrently on ann.t (ann.f(m))"})
-void anIndexIsComputedAsItsOwnerAndKeepsTheSettings(String command) {
-ann.execute("""
-    create function f(int) returns int immutable language plpgsql as $$ begin
-      assert current_user = 'ann'; perform set_config('search_path', 'ann', false); return 1; end $$;
-    create table t as select 1 n, 2 m; create index on t (f(n))
-    """);
-root.execute(command);
-assertThat(root.rows("show search_path")).doesNotContain("ann");
-}
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reindex table ann.t",
+                "check table ann.t",
+                "analyze ann.t",
+                "vacuum full ann.t",
+                "alter table ann.t alter m type text",
+                "create index concurrently on ann.t (ann.f(m))"
+            })
+    void anIndexIsComputedAsItsOwnerAndKeepsTheSettings(String command) {
+        ann.execute(
+                """
+                create function f(int) returns int immutable language plpgsql as $$ begin
+                  assert current_user = 'ann'; perform set_config('search_path', 'ann', false); return 1; end $$;
+                create table t as select 1 n, 2 m; create index on t (f(n))
+                """);
+        root.execute(command);
+        assertThat(root.rows("show search_path")).doesNotContain("ann");
+    }
 
-@Test void anErrorShowsOnlyReadableColumns() {
-root.execute("revoke select on cards from ann; grant select (id, name) on cards to ann");
-ann.execute("create view v as select name from cards where name <> '' with check option");
-assertThat(ann.error("update v set name = ''").detail()).isEqualTo("Failing row contains (id, name) = (1, ).");
-}
+    @Test
+    void anErrorShowsOnlyReadableColumns() {
+        root.execute("revoke select on cards from ann; grant select (id, name) on cards to ann");
+        ann.execute("create view v as select name from cards where name <> '' with check option");
+        assertThat(ann.error("update v set name = ''").detail())
+                .isEqualTo("Failing row contains (id, name) = (1, ).");
+    }
 
-@Test void aDeferredErrorHidesItsKey() {
-root.execute("insert into cards values (2, 'b', 'secret'); revoke select on cards from ann");
-root.execute("alter table cards add unique (name, pin) initially deferred");
-assertThat(ann.error("update cards set name = ''").detail()).isNull();
-assertThat(ann.error("begin; update cards set name = ''; commit").detail()).isNull();
-}
+    @Test
+    void aDeferredErrorHidesItsKey() {
+        root.execute(
+                "insert into cards values (2, 'b', 'secret'); revoke select on cards from ann");
+        root.execute("alter table cards add unique (name, pin) initially deferred");
+        assertThat(ann.error("update cards set name = ''").detail()).isNull();
+        assertThat(ann.error("begin; update cards set name = ''; commit").detail()).isNull();
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"id in (table members)", "is_member(id)", "is_open()"})
-void aPolicyDecidesAsOfToday(String condition) {
-root.execute("""
-    create table members as select 1 id; grant select on members to ann;
-    create function is_member(int) returns bool language sql as 'select $1 in (table members)';
-    create function is_open() returns bool return true;
-    alter table cards enable row level security
-    """);
-root.execute("create policy p on cards using (" + condition + ")");
-String begin = beginBefore("update cards set pin = 'new'");
-assertThat(ann.rows(begin + "select pin from cards")).containsExactly("secret");
-ann.execute("rollback");
-beginBefore("delete from members; create or replace function is_open() returns bool return false");
-assertThat(ann.rows(begin + "select pin from cards")).isEmpty();
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"id in (table members)", "is_member(id)", "is_open()"})
+    void aPolicyDecidesAsOfToday(String condition) {
+        root.execute(
+                """
+                create table members as select 1 id; grant select on members to ann;
+                create function is_member(int) returns bool language sql as 'select $1 in (table members)';
+                create function is_open() returns bool return true;
+                alter table cards enable row level security
+                """);
+        root.execute("create policy p on cards using (" + condition + ")");
+        String begin = beginBefore("update cards set pin = 'new'");
+        assertThat(ann.rows(begin + "select pin from cards")).containsExactly("secret");
+        ann.execute("rollback");
+        beginBefore(
+                "delete from members; create or replace function is_open() returns bool return false");
+        assertThat(ann.rows(begin + "select pin from cards")).isEmpty();
+    }
 
-@Test void thePastHasNoEarlierBodiesOrDroppedColumns() {
-root.execute("""
-    create function pin() returns text security definer language sql as 'select pin from cards';
-    create function mask(text) returns text return $1
-    """);
-String begin = beginBefore("""
-    create or replace function pin() returns text security definer return '*';
-    create or replace function mask(text) returns text return '*';
-    alter table cards drop pin
-    """);
-assertThat(ann.rows(begin + "select name, pin() from cards")).containsExactly("a|*");
-for (String sql : new String[] {"table cards", "select c from cards c", "copy cards to stdout", "select mask('')"}) {
-ann.execute("rollback");
-assertThat(ann.outcome(begin + sql)).as(sql).isEqualTo("42501");
-}
-assertThat(root.rows(begin + "select pin()")).containsExactly("secret");
-}
+    @Test
+    void thePastHasNoEarlierBodiesOrDroppedColumns() {
+        root.execute(
+                """
+                create function pin() returns text security definer language sql as 'select pin from cards';
+                create function mask(text) returns text return $1
+                """);
+        String begin =
+                beginBefore(
+                        """
+                        create or replace function pin() returns text security definer return '*';
+                        create or replace function mask(text) returns text return '*';
+                        alter table cards drop pin
+                        """);
+        assertThat(ann.rows(begin + "select name, pin() from cards")).containsExactly("a|*");
+        for (String sql :
+                new String[] {
+                    "table cards",
+                    "select c from cards c",
+                    "copy cards to stdout",
+                    "select mask('')"
+                }) {
+            ann.execute("rollback");
+            assertThat(ann.outcome(begin + sql)).as(sql).isEqualTo("42501");
+        }
+        assertThat(root.rows(begin + "select pin()")).containsExactly("secret");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"revoke select on cards from ann", "alter table cards enable row level security"})
-void anOpenSnapshotNoticesThatItHasLostARight(String change) {
-ann.execute("begin isolation level repeatable read; table cards");
-root.execute(change);
-ann.execute("select pg_sleep(0.3)");
-assertThat(ann.outcome("table cards")).isEqualTo(change.startsWith("revoke") ? "42501" : "40001");
-}
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "revoke select on cards from ann",
+                "alter table cards enable row level security"
+            })
+    void anOpenSnapshotNoticesThatItHasLostARight(String change) {
+        ann.execute("begin isolation level repeatable read; table cards");
+        root.execute(change);
+        ann.execute("select pg_sleep(0.3)");
+        assertThat(ann.outcome("table cards"))
+                .isEqualTo(change.startsWith("revoke") ? "42501" : "40001");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"create group g password 'sesame'", "create /* a */ user u password $$sesame$$", "do $$ declare p text := 'sesame'; begin execute format('create role r password %L', p); end $$", "call enrol('sesame')", "set app.password = 'sesame'"})
-void aPasswordReachesNoStatisticsAndNoLog(String sql) {
-root.execute("create procedure enrol(text) language sql as ''; set log_min_duration_statement = 0");
-root.execute(sql);
-assertThat(root.rows("select query from pg_stat_statements")).isNotEmpty().noneMatch(text -> text.contains("sesame"));
-assertThat(root.log()).isNotEmpty().noneMatch(text -> text.contains("sesame"));
-}
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "create group g password 'sesame'",
+                "create /* a */ user u password $$sesame$$",
+                "do $$ declare p text := 'sesame'; begin execute format('create role r password %L', p); end $$",
+                "call enrol('sesame')",
+                "set app.password = 'sesame'"
+            })
+    void aPasswordReachesNoStatisticsAndNoLog(String sql) {
+        root.execute(
+                "create procedure enrol(text) language sql as ''; set log_min_duration_statement = 0");
+        root.execute(sql);
+        assertThat(root.rows("select query from pg_stat_statements"))
+                .isNotEmpty()
+                .noneMatch(text -> text.contains("sesame"));
+        assertThat(root.log()).isNotEmpty().noneMatch(text -> text.contains("sesame"));
+    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.IndexDefinition.State;
 import io.capstan.sql.schema.TableDefinition;
@@ -53,6 +54,7 @@ class StoredFormatTest {
 
     @Test
     void aDatabaseIsStoredAsTheGoldenBytes() throws IOException {
+        db.store().setClusterVersion(Feature.VIEW_BINDINGS.since() - 1);
         db.execute(CONTENT);
         List<String> lines =
                 storedRows().stream()

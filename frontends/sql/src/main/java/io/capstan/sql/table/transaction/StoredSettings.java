@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record StoredSettings(@Nullable String database) {
     public static final Bytes KEY = StorageKeys.SETTINGS;
 
-/// No database can have a keyspace of this name.
+    /// No database can have a keyspace of this name.
     private static final String FOR_ALL_DATABASES = "sql..role_settings";
 
     /// The size of the row, which every new connection reads. Beyond it, a change fails with 53400.

@@ -48,8 +48,10 @@ final class BoundIndex {
             RowExpression expression =
                     stored == null
                             ? null
-                            : scope.value(
-                                    Parser.parseExpression(stored.sql()), Clause.INDEX_EXPRESSION);
+                            : scope.forStoredText()
+                                    .value(
+                                            Parser.parseExpression(stored.sql()),
+                                            Clause.INDEX_EXPRESSION);
             expressions.add(expression);
             types.add(expression == null ? table.column(part.column()).type() : expression.type());
         }
@@ -57,8 +59,10 @@ final class BoundIndex {
         this.predicate =
                 condition == null
                         ? null
-                        : scope.condition(
-                                Parser.parseExpression(condition.sql()), Clause.INDEX_PREDICATE);
+                        : scope.forStoredText()
+                                .condition(
+                                        Parser.parseExpression(condition.sql()),
+                                        Clause.INDEX_PREDICATE);
         this.format = new KeyFormat(definition.storageId(), definition.parts(), types);
         this.invertedParts =
                 definition.method().isInverted() ? InvertedPart.of(definition, types) : List.of();

@@ -74,6 +74,7 @@ final class BoundTrigger {
                             : binder.emptyScope()
                                     .andQualified("old", relation)
                                     .andQualified("new", relation)
+                                    .forStoredText()
                                     .condition(
                                             Parser.parseExpression(stored.sql()),
                                             Clause.TRIGGER_WHEN);

@@ -156,15 +156,22 @@ public record ConstraintErrors(StoredTable table, TypeContext context) {
     public static FailingRow failingRow(
             Relation relation, @Nullable Object[] row, TypeContext context) {
         List<FailingRow.Value> texts = new ArrayList<>();
-for (Column column : relation.columns()) {
+        for (Column column : relation.columns()) {
             if (column.hidden() && !column.isAddedLater()) continue;
             Object value = row[texts.size()];
             String text = value == null ? "null" : TextFormat.format(column.type(), value, context);
             boolean fits = text.codePointCount(0, text.length()) <= MAX_SHOWN_CHARACTERS;
-            texts.add(new FailingRow.Value(column.number(), column.name(), fits
-                            ? text
-                            : text.substring(0, text.offsetByCodePoints(0, MAX_SHOWN_CHARACTERS))
-                                    + "..."));
+            texts.add(
+                    new FailingRow.Value(
+                            column.number(),
+                            column.name(),
+                            fits
+                                    ? text
+                                    : text.substring(
+                                                    0,
+                                                    text.offsetByCodePoints(
+                                                            0, MAX_SHOWN_CHARACTERS))
+                                            + "..."));
         }
         return new FailingRow(relation.oid(), texts, true);
     }

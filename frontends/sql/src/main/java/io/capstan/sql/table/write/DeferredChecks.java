@@ -76,7 +76,7 @@ public final class DeferredChecks {
             WriteContext context) {
         if (!isDeferred(trigger.definition())) return false;
         context.requireUnrestricted("fire deferred trigger");
-triggers.defer(trigger, operation, rows, context);
+        triggers.defer(trigger, operation, rows, context);
         return true;
     }
 

@@ -117,9 +117,10 @@ public final class DomainConstraints {
             List<RowExpression> conditions =
                     checks.stream()
                             .map(check ->
-                                    scope.condition(
-                                            Parser.parseExpression(check.condition().sql()),
-                                            Clause.CHECK))
+                                    scope.forStoredText()
+                                            .condition(
+                                                    Parser.parseExpression(check.condition().sql()),
+                                                    Clause.CHECK))
                             .toList();
             return new Bound(checks, conditions, binder.finish());
         } catch (SqlException error) {

@@ -33,7 +33,10 @@ final class Exclusion {
         link = new TableLink(names.catalog(), table, index.definition(), index.format());
         List<String> symbols = table.traits().of(index.definition().oid()).exclusionOperators();
         for (SqlType type : index.types())
-            operators.add(names.functions().operator(symbols.get(operators.size()), type, type));
+            operators.add(
+                    names.forStoredText()
+                            .functions()
+                            .operator(symbols.get(operators.size()), type, type));
         groupParts = (int) symbols.stream().takeWhile("="::equals).count();
         onlyNeighboursConflict =
                 groupParts == symbols.size() - 1

@@ -34,10 +34,12 @@ record ReferentialAction(
     void run(WriteContext context) {
         context.functions().checkInterrupt();
         context.transaction().advanceSnapshot();
-        context.runAsOwnerOf(declaringTable(context.names().catalog()), () -> {
-var _ = context.writes().asPart(() -> changeChildren(context));
-        context.writes().flush();
-});
+        context.runAsOwnerOf(
+                declaringTable(context.names().catalog()),
+                () -> {
+                    var _ = context.writes().asPart(() -> changeChildren(context));
+                    context.writes().flush();
+                });
     }
 
     /// A partition's rows are written through the table that has declared the key, since they may

@@ -71,9 +71,11 @@ public final class WritableTable {
                             .map(check ->
                                     new Check(
                                             check,
-                                            scope.condition(
-                                                    Parser.parseExpression(check.condition().sql()),
-                                                    Clause.CHECK)))
+                                            scope.forStoredText()
+                                                    .condition(
+                                                            Parser.parseExpression(
+                                                                    check.condition().sql()),
+                                                            Clause.CHECK)))
                             .toList();
             indexes =
                     table.allIndexes().stream()
@@ -127,23 +129,26 @@ public final class WritableTable {
                             .object(DomainDefinition.class, column.type().oid())
                             .map(DomainDefinition::defaultValue)
                             .map(value ->
-                                    scope.assignment(
-                                            Parser.parseExpression(value.sql()),
-                                            target,
-                                            Clause.COLUMN_DEFAULT))
+                                    scope.forStoredText()
+                                            .assignment(
+                                                    Parser.parseExpression(value.sql()),
+                                                    target,
+                                                    Clause.COLUMN_DEFAULT))
                             .orElse(null);
             case ColumnDefault.Value value ->
                     value.sequenceOid() != 0
                             ? null
-                            : scope.assignment(
-                                    Parser.parseExpression(value.expression().sql()),
-                                    target,
-                                    Clause.COLUMN_DEFAULT);
+                            : scope.forStoredText()
+                                    .assignment(
+                                            Parser.parseExpression(value.expression().sql()),
+                                            target,
+                                            Clause.COLUMN_DEFAULT);
             case ColumnDefault.Generated generated ->
-                    scope.assignment(
-                            Parser.parseExpression(generated.expression().sql()),
-                            target,
-                            Clause.GENERATED_COLUMN);
+                    scope.forStoredText()
+                            .assignment(
+                                    Parser.parseExpression(generated.expression().sql()),
+                                    target,
+                                    Clause.GENERATED_COLUMN);
         };
     }
 

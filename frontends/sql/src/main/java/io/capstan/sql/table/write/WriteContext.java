@@ -41,9 +41,9 @@ public interface WriteContext extends TableContext {
     /// Fails unless the user may draw from the sequence in a default of the table.
     void requireDrawing(TableDefinition table, int sequenceOid);
 
-/// Runs the action of a foreign key, whose user has not named the table.
-void runAsOwnerOf(TableDefinition table, Runnable action);
+    /// Runs the action of a foreign key, whose user has not named the table.
+    void runAsOwnerOf(TableDefinition table, Runnable action);
 
-/// Fails during a refresh or an index build, which the action would outlast.
-void requireUnrestricted(String action);
+    /// Fails during a refresh or an index build, which the action would outlast.
+    void requireUnrestricted(String action);
 }

@@ -1,0 +1,115 @@
+package io.capstan.sql.table;
+
+import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.schema.CollationDefinition;
+import io.capstan.sql.schema.OperatorDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.ViewBindings;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.type.BuiltInCollation;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The user's routines, operators and collations that the names of one text can mean.
+///
+/// @param byFullName those that a name with a schema finds
+/// @param byBareName those that a name without one finds, if they are in the search path
+record VisibleObjects(
+        List<String> searchPath,
+        Predicate<SchemaObject> byFullName,
+        Predicate<SchemaObject> byBareName) {
+    static VisibleObjects all(List<String> searchPath) {
+        return new VisibleObjects(searchPath, _ -> true, _ -> true);
+    }
+
+    static VisibleObjects of(ViewBindings bindings) {
+        Predicate<SchemaObject> isBound = object -> bindings.objects().contains(object.oid());
+        return new VisibleObjects(bindings.searchPath(), isBound, isBound);
+    }
+
+    /// A stored expression names the user's objects in full wherever the syntax has room for that.
+    /// So nothing takes the place of a built-in one.
+    static VisibleObjects inStoredText(List<String> searchPath, FunctionCatalog builtIns) {
+        return new VisibleObjects(searchPath, _ -> true, object -> !competesWith(builtIns, object));
+    }
+
+    /// What a view without [ViewBindings] may have meant, the narrowest first. Most such views name
+    /// the user's objects in full. Oids tell which objects are older, but a replaced view has kept
+    /// its oid.
+    static Stream<VisibleObjects> guessesFor(
+            ViewDefinition view, SqlCatalog catalog, FunctionCatalog builtIns) {
+        var usual =
+                new VisibleObjects(
+                        List.of(SchemaDefinition.PUBLIC.name()),
+                        _ -> true,
+                        object -> object.oid() < view.oid() && competesWith(builtIns, object));
+        List<String> everywhere =
+                Stream.concat(
+                                Stream.of(
+                                        catalog.schema(view.schemaOid()), SchemaDefinition.PUBLIC),
+                                catalog.schemas().stream())
+                        .map(SchemaDefinition::name)
+                        .distinct()
+                        .toList();
+        Stream<VisibleObjects> wider =
+                catalog.objects().stream()
+                        .filter(object -> object.schemaOid() != 0 && mayName(view, object))
+                        .map(object -> Math.max(object.oid(), view.oid()))
+                        .distinct()
+                        .sorted()
+                        .flatMap(newest ->
+                                Stream.of(
+                                        new VisibleObjects(
+                                                everywhere,
+                                                _ -> true,
+                                                object ->
+                                                        object.oid() <= newest
+                                                                && !competesWith(builtIns, object)),
+                                        new VisibleObjects(
+                                                everywhere,
+                                                _ -> true,
+                                                object -> object.oid() <= newest)));
+        return Stream.concat(Stream.of(usual), wider);
+    }
+
+    private static boolean mayName(ViewDefinition view, SchemaObject object) {
+        return object instanceof OperatorDefinition
+                || view.sql()
+                        .toLowerCase(Locale.ROOT)
+                        .contains(object.name().toLowerCase(Locale.ROOT));
+    }
+
+    private static boolean competesWith(FunctionCatalog builtIns, SchemaObject object) {
+        return switch (object) {
+            case OperatorDefinition operator ->
+                    builtIns.find(
+                                    operator.name(),
+                                    operator.operands().stream()
+                                            .map(DeclaredType::example)
+                                            .toList())
+                            .isPresent();
+            case CollationDefinition _ ->
+                    BuiltInCollation.find(each -> each.name().equals(object.name())).isPresent();
+            default -> !builtIns.overloads(object.name()).isEmpty();
+        };
+    }
+
+    Predicate<SchemaObject> in(@Nullable String schema) {
+        return schema == null ? byBareName : byFullName;
+    }
+
+    List<String> schemas(@Nullable String schema) {
+        return schema == null ? searchPath : List.of(schema);
+    }
+
+    VisibleObjects beforeBuiltIns() {
+        int end = Math.max(0, searchPath.indexOf(CatalogNamespace.SYSTEM_SCHEMA));
+        return new VisibleObjects(searchPath.subList(0, end), byFullName, byBareName);
+    }
+}
