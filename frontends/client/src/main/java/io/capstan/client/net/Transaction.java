@@ -285,16 +285,19 @@ public final class Transaction implements AutoCloseable {
     }
 
     /// Under READ COMMITTED, keeps the statement's snapshot while others begin inside it.
+    @Internal
     public HeldSnapshot holdSnapshot() {
         return port.call(core::holdSnapshot);
     }
 
     /// Returns to the snapshot that was held last.
+    @Internal
     public void resume(HeldSnapshot held) {
         port.run(() -> core.resume(held));
     }
 
     /// Its own writes over the rows of that snapshot. The commit does not check this read.
+    @Internal
     public CompletionStage<Map<Bytes, Row>> getAllAtAsync(
             HeldSnapshot held, Table table, Collection<Bytes> keys) {
         List<Bytes> copy = List.copyOf(keys);
