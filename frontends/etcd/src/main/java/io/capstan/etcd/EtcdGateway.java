@@ -146,7 +146,9 @@ public final class EtcdGateway implements Gateway.OverHttp {
         }
 
         void begin() {
-            if (WITHOUT_LOGIN.contains(method.name())) open();
+            if (method.name().equals("MemberList") && keyspace.node().users().isSecure())
+                tokens.identify(call, this::open, _ -> open());
+            else if (WITHOUT_LOGIN.contains(method.name())) open();
             else tokens.identify(call, this::awaitKeyspace, this::refuse);
             call.read(this::received, () -> pass(Method.Receiver::end));
         }

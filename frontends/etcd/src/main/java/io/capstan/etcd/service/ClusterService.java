@@ -21,7 +21,9 @@ import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Migration;
 import io.capstan.etcd.message.Protobuf;
+import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.etcd.message.Status;
+import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.GatewayKind;
 import java.time.Duration;
@@ -37,7 +39,16 @@ record ClusterService(Keyspace keyspace, Access access) {
     static final String VERSION = "3.5.21";
 
     void members(Call call, Header.Empty request, Bytes encoded) {
-        call.reply(0, new Cluster.MemberListResponse(null, members(call)));
+        if (!keyspace.node().users().isSecure() || !call.user().equals(Users.ANYONE)) {
+            call.reply(0, new Cluster.MemberListResponse(null, members(call)));
+            return;
+        }
+        // The cluster's id is the key of the salts that hide which users exist.
+        var header = new Header(0, keyspace.node().view().self().value(), 0, 0);
+        call.send(
+                new ProtobufWriter(64)
+                        .fields(new Cluster.MemberListResponse(header, members(call))));
+        call.close(Status.OK);
     }
 
     private List<Cluster.Member> members(Call call) {

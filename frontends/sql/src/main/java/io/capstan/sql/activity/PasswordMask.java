@@ -21,6 +21,10 @@ public final class PasswordMask {
     private PasswordMask() {}
 
     public static String apply(String text) {
+        return apply(text, "<hidden>");
+    }
+
+    public static String apply(String text, String mark) {
         int shown = endOf(KEYWORD, text, endOf(ROLE, text, endOf(VERB, text, 0)));
         Matcher string = STRING.matcher(text);
         // A block can have the password in a variable, before the statement that uses it.
@@ -28,7 +32,7 @@ public final class PasswordMask {
         shown = Math.min(shown, endOf(NAME_BEFORE_VALUE, text, 0));
         return shown == text.length()
                 ? text
-                : text.substring(0, shown).stripTrailing() + " <hidden>";
+                : text.substring(0, shown).stripTrailing() + " " + mark;
     }
 
     private static int endOf(Pattern pattern, String text, int from) {

@@ -116,6 +116,7 @@ public final class DdlStatements {
         new Comments(edit).removeOrphans();
         new DefaultGrants(edit).adoptNewObjects();
         new Policies(edit).followRenames();
+        new LaterOverloads(edit.namesBefore(), edit.context().names()).check();
         return selectedRows.isPresent() ? "SELECT " + selectedRows.getAsLong() : command(statement);
     }
 }

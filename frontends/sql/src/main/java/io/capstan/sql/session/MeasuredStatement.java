@@ -73,7 +73,7 @@ final class MeasuredStatement {
         return shortened(
                 hidesConstants
                         ? text.withoutConstants(MAX_KEPT_CHARACTERS)
-                        : PasswordMask.apply(text.text()),
+                        : PasswordMask.apply(text.text(), "$1"),
                 MAX_KEPT_CHARACTERS);
     }
 

@@ -9,6 +9,8 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewBindings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ViewBindingsTest {
     @Test
@@ -40,5 +42,24 @@ class ViewBindingsTest {
                 """);
         assertThat(database.rows("table plain")).containsExactly("gift|GIFT|Gift1");
         assertThat(database.rows("table implicit")).containsExactly("f|GIFT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter table t add check (f(n))",
+                "create index on t (f(n))",
+                "create policy p on t using (f(n))",
+                "create domain d as int check (f(value))",
+                "create function g() returns bool return f(1)"
+            })
+    void anOverloadThatWouldChangeAStoredExpressionIsRefused(String definition) {
+        var database = new TestDatabase();
+        database.execute(
+                "create table t (n int); create function f(anyelement) returns bool immutable language sql as 'select true'");
+        database.execute(definition);
+        database.execute("create function f(date) returns bool return false");
+        assertThat(database.outcome("create function f(int) returns bool immutable return false"))
+                .isEqualTo("0A000");
     }
 }

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// No side path gives a role more than it may select today.
 class WhoseRightsTest {
-    private final TestDatabase root = new TestDatabase();
+    private final SkippingClock clock = new SkippingClock();
+    private final TestDatabase root = new TestDatabase(clock);
     private final TestDatabase ann = root.connect();
 
     @BeforeEach
@@ -160,7 +161,7 @@ class WhoseRightsTest {
     void anOpenSnapshotNoticesThatItHasLostARight(String change) {
         ann.execute("begin isolation level repeatable read; table cards");
         root.execute(change);
-        ann.execute("select pg_sleep(0.3)");
+        clock.skip(300);
         assertThat(ann.outcome("table cards"))
                 .isEqualTo(change.startsWith("revoke") ? "42501" : "40001");
     }
