@@ -195,6 +195,13 @@ class LocksTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aRepeatableReadWriterFailsOnARowThatHasChangedSince() {
+        run(one, "begin isolation level repeatable read", "update t set n = 1 where id = 1");
+        run(two, "update t set n = 1 where id = 2");
+        assertThat(answer(one, "delete from t where id = 2")).isEqualTo("40001");
+    }
+
+    @Test
     void aLongWaitIsNoDeadlock() {
         run(one, "begin", "select 1 from pg_advisory_xact_lock(1)");
         run(two, "begin", "update t set n = 1");

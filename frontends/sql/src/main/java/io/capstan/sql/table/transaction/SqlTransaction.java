@@ -74,6 +74,7 @@ public final class SqlTransaction {
     private boolean optimistic;
     private boolean hasSkippedLock;
     private boolean hasUnlockedRow;
+    private boolean hasFixedSnapshot;
     private boolean readsThePast;
     private boolean isDump;
     private int heldSnapshots;
@@ -165,6 +166,7 @@ public final class SqlTransaction {
         optimistic = false;
         hasSkippedLock = false;
         hasUnlockedRow = false;
+        hasFixedSnapshot = isolation == Isolation.SNAPSHOT && dependencies.holdsRowLocks();
         reads.clear();
         needsNoCatalogRead = false;
         checks.beginStatement();
@@ -289,6 +291,12 @@ public final class SqlTransaction {
     List<@Nullable Bytes> readUnlocked(List<@Nullable Bytes> values) {
         for (Bytes value : values) hasUnlockedRow |= value != null;
         return values;
+    }
+
+    /// Under REPEATABLE READ, a later snapshot looks like a later start only until others can have
+    /// met the transaction's locks.
+    boolean hasFixedSnapshot() {
+        return hasFixedSnapshot;
     }
 
     boolean hasUnlockedRow() {

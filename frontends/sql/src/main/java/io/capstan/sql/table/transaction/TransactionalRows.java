@@ -50,6 +50,27 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
+        // A row that was read cannot move the snapshot, so its lock fails if it has changed.
+        if (transaction.hasFixedSnapshot()
+                && modeOf(lock) != KvTransaction.LockMode.KEY_SHARED
+                && areRows(keys)) {
+            prepareToLock();
+            var _ = getAll(keys);
+        }
+        return lockNewest(keys, lock);
+    }
+
+    @Override
+    public List<@Nullable Bytes> lockForWrite(List<Bytes> keys) {
+        return lockNewest(keys, RowLock.FOR_WRITE);
+    }
+
+    private boolean areRows(List<Bytes> keys) {
+        return !keys.isEmpty()
+                && keys.getFirst().startsWith(StorageKeys.prefix(table.storage().id()));
+    }
+
+    private List<@Nullable Bytes> lockNewest(List<Bytes> keys, RowLock lock) {
         List<@Nullable Bytes> values = acquire(keys, lock);
         for (int i = 0; i < keys.size(); i++)
             if (values.get(i) == null) transaction.relyOnAbsence(keys.get(i));
