@@ -2,7 +2,6 @@ package io.capstan.sqlstore.change;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
-import io.capstan.core.feed.FeedBatch;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
