@@ -251,6 +251,8 @@ public final class BackupActions {
 
     /// The writes come first, so that they would use the follower's position again.
     private void resumeFrom(Backup backup, String when) {
+        // Such a table is read from any replica, which may still lack the restore's writes.
+        if (subject.kind.promise() == Kind.Promise.NONE) threads.sleep(Recoveries.SPREAD_MILLIS);
         clients.rewind(backup.fromMillis(), backup.toMillis());
         forgetBackups();
         clients.writeThroughEachNode();
