@@ -18,6 +18,8 @@ class ParallelSchemaChangesTest {
                 "create table t (id int primary key, v int); insert into t values (1, 10); create table u (v int); insert into u values (1)");
         one.execute(
                 "create materialized view m as select v from t; create table p (a int) partition by list (a); create sequence s");
+        one.execute(
+                "create table r (a int, b int); create function all_r() returns setof r language sql as 'table r'");
     }
 
     @ParameterizedTest
@@ -53,6 +55,8 @@ class ParallelSchemaChangesTest {
                 "truncate u| insert into u values (5); table u| SELECT 1",
                 "create view w as table u| drop table u| 2BP01",
                 "drop table u| create view w as table u| 42P01",
+                "create view w as select b from ALL_R ()| alter table r drop b| 2BP01",
+                "alter table r drop b| create view w as select b from all_r()| 42703",
                 "create table c (r u)| drop table u| 2BP01",
                 "create table c (id int references t)| truncate t| 0A000",
                 "refresh materialized view m| refresh materialized view m| REFRESH MATERIALIZED VIEW",
@@ -67,6 +71,22 @@ class ParallelSchemaChangesTest {
         one.execute("commit");
         assertThat(waiting.join()).isEqualTo(outcome);
         two.execute("commit");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "int| int, int default 0| 40001",
+                "anyelement| int| 40001",
+                "bigint| int| COMMIT"
+            })
+    void anOverloadDoesNotChangeACallThatIsBeingStored(String used, String added, String outcome) {
+        one.execute("create function f(" + used + ") returns int language sql as 'select 1'");
+        one.execute("begin; create table c (n int check (f(n) = 1))");
+        two.execute(
+                "create table earlier (); create function f(" + added + ") returns int return 2");
+        assertThat(one.outcome("commit")).isEqualTo(outcome);
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -105,6 +106,7 @@ final class CatalogEdits {
         // A changed query may use further columns of the same relations.
         if (!before.storedQuery(oid).equals(after.storedQuery(oid)) || now instanceof SchemaObject)
             referencedOids.addAll(referencesOf(now, after));
+        concernsAll |= old == null && now instanceof RoutineDefinition added && mayTakeCalls(added);
         if (old == null) return;
         if (!(old instanceof RelationDefinition relation)
                 || SchemaLocks.modeFor(relation, after) == TableLockMode.ACCESS_EXCLUSIVE)
@@ -114,6 +116,18 @@ final class CatalogEdits {
                 old instanceof SchemaDefinition
                         || old instanceof TypeDefinition
                         || (old instanceof SchemaObject && !namesOf(old).equals(namesOf(now)));
+    }
+
+    /// Whether a new overload may change a call that another transaction is storing. Stored text
+    /// has casts, so that takes a polymorphic parameter or a default.
+    private boolean mayTakeCalls(RoutineDefinition added) {
+        return before.named(RoutineDefinition.class, added.schemaOid(), added.name()).stream()
+                .anyMatch(earlier -> fitsSeveralCalls(earlier) || fitsSeveralCalls(added));
+    }
+
+    private static boolean fitsSeveralCalls(RoutineDefinition routine) {
+        return routine.isPolymorphic()
+                || routine.parameters().stream().anyMatch(each -> each.defaultSql() != null);
     }
 
     private void touch(@Nullable CatalogEntry entry) {
@@ -157,8 +171,7 @@ final class CatalogEdits {
         if (entry == null) return oids;
         if (entry instanceof SchemaObject object)
             object.dependencies().forEach(each -> oids.add(each.oid()));
-        catalog.storedQuery(entry.oid())
-                .ifPresent(view -> view.dependencies().forEach(each -> oids.add(each.oid())));
+        catalog.storedQuery(entry.oid()).ifPresent(view -> addRelations(view, catalog, oids));
         List<TableColumn> columns =
                 entry instanceof TableDefinition table
                         ? table.columns()
@@ -169,6 +182,18 @@ final class CatalogEdits {
                 addSequences(value, catalog, oids);
         }
         return oids;
+    }
+
+    /// A query also relies on the relations whose rows its routines return. Its text has only the
+    /// routines' names.
+    private static void addRelations(ViewDefinition view, SqlCatalog catalog, Set<Integer> oids) {
+        view.dependencies().forEach(each -> oids.add(each.oid()));
+        for (RoutineDefinition routine : catalog.objects(RoutineDefinition.class)) {
+            int returned = routine.result().asType().relationOid();
+            if (returned != 0
+                    && (view.sql().contains(routine.name() + "(")
+                            || view.sql().contains(routine.name() + "\"("))) oids.add(returned);
+        }
     }
 
     /// Within a larger expression a sequence has only its name.
