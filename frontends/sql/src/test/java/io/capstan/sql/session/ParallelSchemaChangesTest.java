@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +103,99 @@ class ParallelSchemaChangesTest {
         one.execute("begin; " + first);
         one.store().loseLocks();
         two.execute(second);
+        assertThat(one.outcome("commit")).isEqualTo("40001");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "grant select on z to public| insert into u values (5)| INSERT 0 1",
+                "create function g() returns int return 1| alter table u add d int| ALTER TABLE",
+                "create schema n| create policy p on u using (v > 0)| CREATE POLICY"
+            })
+    void aChangeOfAnotherKindDoesNotHoldUpACommit(String change, String then, String outcome) {
+        one.execute("begin; alter table u add c int");
+        two.execute("begin; create table z (); " + change);
+        var waiting = two.blockedOutcome(then);
+        one.execute("commit");
+        assertThat(waiting.join()).isEqualTo(outcome);
+        two.execute("commit; select c from u, z");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "alter table u add c int| alter type e add value 'b'| COMMIT",
+                "alter table u add c int| drop type e cascade| COMMIT",
+                "alter table u add c int| drop schema n cascade| COMMIT",
+                "alter table u add c int| drop function n.f| COMMIT",
+                "create table n.c ()| drop schema n cascade| 40001",
+                "create sequence n.c| drop schema n cascade| 40001",
+                "create table c (a int check (n.f() = a))| alter schema n rename to o| 40001",
+                "create table c (a int default n.f())| drop function n.f| 40001",
+                "create index on u ((v + n.f()))| drop function n.f| 40001",
+                "create table c (a int) partition by list ((a + n.f()))| drop function n.f| 40001",
+                "create materialized view c as select n.f() x| drop function n.f| 40001",
+                "create view c as select '{a}'::_e::text x| drop type e cascade| 40001",
+                "create table c (a e[])| drop type e cascade| 40001",
+                "create table c (a d default 'a')| alter type e rename value 'a' to 'b'| 40001",
+                "create table c (a pair[])| alter domain d set not null| 40001"
+            })
+    void aTypeSchemaOrRoutineConcernsOnlyItsUsers(String change, String other, String outcome) {
+        for (boolean commitsFirst : new boolean[] {true, false}) {
+            var a = new TestDatabase();
+            TestDatabase b = a.connect();
+            a.execute(
+                    "create table u (v int); create type e as enum ('a'); create domain d as e; create type pair as (x d)");
+            a.execute("create schema n; create function n.f() returns int immutable return 1");
+            a.execute("set lock_timeout = 50; begin; " + change);
+            b.execute("set lock_timeout = 50; begin; create table z (); " + other);
+            (commitsFirst ? a : b).execute("commit");
+            assertThat((commitsFirst ? b : a).outcome("commit")).isEqualTo(outcome);
+            assertThat(a.rows("check database")).isEmpty();
+        }
+    }
+
+    @Test
+    void aNewColumnGetsTheLabelThatWasAddedBesideIt() {
+        one.execute("create type e as enum ('a')");
+        one.execute("begin; alter table u add c e default 'a'");
+        two.execute("create table z (); alter type e add value 'b' before 'a'");
+        one.execute("commit; insert into u values (2, 'b')");
+        assertThat(two.rows("select c from u order by c")).containsExactly("b", "a");
+    }
+
+    @Test
+    void aNewLabelReachesAChangedTableThatHasItsType() {
+        one.execute("create type e as enum ('a'); alter table u add c e");
+        one.execute("begin; alter table u add d int");
+        two.execute("begin; create table z ()");
+        two.execute("alter type e add value 'b'");
+        one.execute("commit");
+        two.execute("commit; insert into u values (2, 'b', 3)");
+        assertThat(one.rows("select c from u where d = 3")).containsExactly("b");
+    }
+
+    @Test
+    void changesOfOtherKindsTakeTurns() {
+        one.execute("begin; create table y (); create schema n");
+        two.execute("begin; create table z ()");
+        var waiting = two.blockedOutcome("create schema if not exists n");
+        one.execute("commit");
+        assertThat(waiting.join()).isEqualTo("CREATE SCHEMA");
+        two.execute("commit; table y; table z");
+    }
+
+    @Test
+    void aChangeThatHasLostItsTurnIsNotMerged() {
+        one.execute("begin; create table y (); create schema n");
+        one.store().loseLocks();
+        one.connect().execute("begin; create table bystander ()");
+        two.execute("create table z (); create schema n");
+        two.execute("create table later ()");
         assertThat(one.outcome("commit")).isEqualTo("40001");
     }
 }

@@ -2,6 +2,8 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.EnumDefinition;
+import io.capstan.sql.schema.ExtensionType;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
@@ -42,6 +44,10 @@ final class CatalogEdits {
 
     private final Set<Integer> regroupedOids = new TreeSet<>();
     private final Set<String> names = new TreeSet<>();
+
+    /// The schemas, types and routines whose names may now mean something else in an expression.
+    private final List<CatalogEntry> redefined = new ArrayList<>();
+
     private boolean concernsAll;
 
     CatalogEdits(SqlCatalog before, SqlCatalog after) {
@@ -76,7 +82,13 @@ final class CatalogEdits {
                 || !Collections.disjoint(touchedOids, other.touchedOids)
                 || !Collections.disjoint(names, other.names)
                 || !Collections.disjoint(alteredOids, other.referencedOids)
-                || !Collections.disjoint(referencedOids, other.alteredOids);
+                || !Collections.disjoint(referencedOids, other.alteredOids)
+                || mayUse(other.redefined)
+                || other.mayUse(redefined);
+    }
+
+    private boolean mayUse(List<CatalogEntry> used) {
+        return !used.isEmpty() && !Collections.disjoint(changedOids, PossibleUsers.of(used, after));
     }
 
     /// The same edits of a later catalog. Throws if they conflict with those that have led to it.
@@ -106,16 +118,26 @@ final class CatalogEdits {
         // A changed query may use further columns of the same relations.
         if (!before.storedQuery(oid).equals(after.storedQuery(oid)) || now instanceof SchemaObject)
             referencedOids.addAll(referencesOf(now, after));
-        concernsAll |= old == null && now instanceof RoutineDefinition added && mayTakeCalls(added);
-        if (old == null) return;
+        if (old == null && now instanceof RoutineDefinition added && mayTakeCalls(added))
+            redefined.add(added);
+        if (old == null || onlyAddsLabels(old, now)) return;
         if (!(old instanceof RelationDefinition relation)
                 || SchemaLocks.modeFor(relation, after) == TableLockMode.ACCESS_EXCLUSIVE)
             alteredOids.add(oid);
-        // Any expression may name these.
-        concernsAll |=
-                old instanceof SchemaDefinition
-                        || old instanceof TypeDefinition
-                        || (old instanceof SchemaObject && !namesOf(old).equals(namesOf(now)));
+        boolean losesName = old instanceof SchemaObject && !namesOf(old).equals(namesOf(now));
+        if (old instanceof ExtensionType) concernsAll = true;
+        else if (old instanceof SchemaDefinition
+                || old instanceof TypeDefinition
+                || (old instanceof RoutineDefinition && losesName)) redefined.add(old);
+        else concernsAll |= losesName;
+        if (losesName && now instanceof RoutineDefinition) redefined.add(now);
+    }
+
+    private static boolean onlyAddsLabels(CatalogEntry old, @Nullable CatalogEntry now) {
+        return old instanceof EnumDefinition earlier
+                && now instanceof EnumDefinition later
+                && namesOf(old).equals(namesOf(now))
+                && Set.copyOf(later.labels()).containsAll(earlier.labels());
     }
 
     /// Whether a new overload may change a call that another transaction is storing. Stored text
@@ -166,7 +188,7 @@ final class CatalogEdits {
         return found;
     }
 
-    private static Set<Integer> referencesOf(@Nullable CatalogEntry entry, SqlCatalog catalog) {
+    static Set<Integer> referencesOf(@Nullable CatalogEntry entry, SqlCatalog catalog) {
         Set<Integer> oids = new TreeSet<>();
         if (entry == null) return oids;
         if (entry instanceof SchemaObject object)

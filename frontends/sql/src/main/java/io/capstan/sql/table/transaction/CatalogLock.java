@@ -11,19 +11,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | its first schema statement | the gate | the catalog's version |
 /// | --- | --- | --- |
-/// | concerns only relations | shared | locked at the commit, or by a later statement of another kind |
+/// | concerns only relations | shared | locked at the commit |
 /// | any other; the cleaner, a restore, a rename | exclusive | locked at once |
 ///
-/// Those who share the gate [merge][CatalogEdits] each other's commits into their own edits.
+/// Those who share the gate [merge][CatalogEdits] each other's commits into their own edits. Only
+/// one of them, who holds the turn, changes more than relations. No other commit needs the turn.
 ///
 /// Invariant: nothing else is merged, even if the gate was lost. A cleaner, for one, may have
 /// removed what the transaction has loaded. So each of these commits records the unbroken run of
-/// versions that they have made, unless nobody else is there to ask.
+/// versions that they have made, unless nobody else is there to ask. It also records the last
+/// version that was made with the turn, which tells a holder that it has lost it.
 final class CatalogLock {
+    private static final long NO_TURN = Long.MAX_VALUE;
+
     private final Database database;
     private final KvTransaction store;
     private boolean sharesGate;
     private boolean holdsVersion;
+    private long turnSinceVersion = NO_TURN;
 
     CatalogLock(Database database, KvTransaction store) {
         this.database = database;
@@ -36,17 +41,29 @@ final class CatalogLock {
     }
 
     /// Takes a new snapshot, and returns the newest version row.
-    @Nullable Bytes acquire(boolean mayShare) {
-        boolean shares = mayShare && !holdsVersion && database.allowsParallelSchemaChanges();
+    @Nullable Bytes acquire(boolean onlyRelations) {
+        if (holdsVersion
+                || !(sharesGate || (onlyRelations && database.allowsParallelSchemaChanges())))
+            return acquireVersion();
+        store.lock(database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.SHARED);
+        sharesGate = true;
+        if (!onlyRelations)
+            store.lock(
+                    database.keyspace(), StorageKeys.SCHEMA_TURN, KvTransaction.LockMode.EXCLUSIVE);
+        store.beginStatement();
+        Bytes version = store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
+        if (!onlyRelations && turnSinceVersion == NO_TURN)
+            turnSinceVersion = Database.version(version);
+        return version;
+    }
+
+    /// The same, and keeps all other schema changes from committing.
+    @Nullable Bytes acquireVersion() {
         store.lock(
                 database.keyspace(),
                 StorageKeys.SCHEMA_GATE,
-                shares || sharesGate
-                        ? KvTransaction.LockMode.SHARED
-                        : KvTransaction.LockMode.EXCLUSIVE);
-        sharesGate |= shares;
+                sharesGate ? KvTransaction.LockMode.SHARED : KvTransaction.LockMode.EXCLUSIVE);
         store.beginStatement();
-        if (shares) return store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
         Bytes version =
                 store.lock(
                         database.keyspace(),
@@ -68,7 +85,7 @@ final class CatalogLock {
 
     /// `newest` is the catalog in the snapshot.
     boolean mayMerge(SqlCatalog base, SqlCatalog newest) {
-        return sharesGate && startOfRun(newest) <= base.version();
+        return sharesGate && startOfRun(newest) <= base.version() && lastTurn() <= turnSinceVersion;
     }
 
     void recordCommit(SqlCatalog base, SqlCatalog published) {
@@ -76,7 +93,13 @@ final class CatalogLock {
             store.put(
                     database.keyspace(),
                     StorageKeys.MERGEABLE_VERSIONS,
-                    Bytes.ofLong(startOfRun(base)).concat(Bytes.ofLong(published.version())));
+                    Bytes.ofLong(startOfRun(base))
+                            .concat(Bytes.ofLong(published.version()))
+                            .concat(
+                                    Bytes.ofLong(
+                                            turnSinceVersion == NO_TURN
+                                                    ? lastTurn()
+                                                    : published.version())));
     }
 
     private boolean isAlone() {
@@ -88,6 +111,11 @@ final class CatalogLock {
             if (refusal.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw refusal;
             return false;
         }
+    }
+
+    private long lastTurn() {
+        Bytes run = store.get(database.keyspace(), StorageKeys.MERGEABLE_VERSIONS);
+        return run == null ? 0 : run.longAt(run.length() - Long.BYTES);
     }
 
     private long startOfRun(SqlCatalog last) {

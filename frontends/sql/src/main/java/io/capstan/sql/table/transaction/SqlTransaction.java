@@ -669,7 +669,9 @@ public final class SqlTransaction {
             database.temporary().commit(committed);
             return;
         }
-        SchemaChange change = lockCatalog();
+        SchemaChange change = schemaChange;
+        adopt(catalogLock.acquireVersion());
+        checks.catalogLocked();
         change.lockChanged(catalog());
         dependencies.requireVersions(store);
         tableLocks.fences().endWithCommit(store);
