@@ -23,8 +23,6 @@ public final class NodeActions {
     /// Beside other actions a drain or a healing may have to wait for long; then it is given up.
     private static final long PATIENCE_MILLIS = 25_000;
 
-    private static final int DRAIN_ATTEMPTS = 3;
-
     private final Subject subject;
     private final Cluster cluster;
     private final Threads threads;
@@ -107,21 +105,13 @@ public final class NodeActions {
     public boolean drain() {
         SimNode node = subject.anyHolder();
         try {
-            return beginDrain(node) && awaitEmpty(node);
+            return threads.attempt(() ->
+                    cluster.run(client ->
+                            new ClusterJobs(client).start(new AdminOperation.DrainNode(node.id()))))
+                    && awaitEmpty(node);
         } finally {
             undrain(node);
         }
-    }
-
-    /// It is refused until the others know that a newcomer is alive, and in which region.
-    private boolean beginDrain(SimNode node) {
-        var drain = new AdminOperation.DrainNode(node.id());
-        for (int attempt = 0; attempt < DRAIN_ATTEMPTS; attempt++) {
-            if (threads.attempt(() -> cluster.run(client -> new ClusterJobs(client).start(drain))))
-                return true;
-            threads.sleep(1_000);
-        }
-        return false;
     }
 
     private void undrain(SimNode node) {

@@ -28,6 +28,8 @@ import java.util.function.BooleanSupplier;
 
 /// What the actions of one run work on: a cluster with one application and its clients.
 public final class Subject {
+    private static final int ATTEMPTS_IN_TOUR = 4;
+
     public final Cluster cluster;
     public final Clients clients;
     public final boolean isTour;
@@ -56,7 +58,7 @@ public final class Subject {
     public void perform(Action action, BooleanSupplier steps) {
         threads.trace("begins: " + action.title());
         try {
-            if (steps.getAsBoolean()) record(action, Optional.empty());
+            if (takesEffect(steps)) record(action, Optional.empty());
         } catch (Refusal refusal) {
             record(action, Optional.of(refusal.reason()));
         }
@@ -69,6 +71,15 @@ public final class Subject {
                                     + node.name()
                                     + " has applied too much: "
                                     + node.host().appliedPeaks());
+    }
+
+    /// A tour must fill every cell, also if an action first meets the end of the one before.
+    private boolean takesEffect(BooleanSupplier steps) {
+        for (int attempt = 1; !steps.getAsBoolean(); attempt++) {
+            if (!isTour || attempt == ATTEMPTS_IN_TOUR) return false;
+            threads.sleep(2_000);
+        }
+        return true;
     }
 
     void record(Action action, Optional<String> refusal) {
