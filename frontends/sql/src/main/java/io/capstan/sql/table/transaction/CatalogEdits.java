@@ -19,6 +19,7 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -137,7 +138,7 @@ final class CatalogEdits {
         return old instanceof EnumDefinition earlier
                 && now instanceof EnumDefinition later
                 && namesOf(old).equals(namesOf(now))
-                && Set.copyOf(later.labels()).containsAll(earlier.labels());
+                && new LinkedHashSet<>(later.labels()).containsAll(earlier.labels());
     }
 
     /// Whether a new overload may change a call that another transaction is storing. Stored text
