@@ -157,13 +157,19 @@ public final class NodeActions {
         subject.awaitJobs();
         SimNode lost = subject.anyHolder();
         beginJob.run();
-        if (!subject.isTour && subject.random.chance(0.3)) remove(lost);
+        if (!subject.isTour && (subject.random.chance(0.3) || hasOnlyCopy(lost))) remove(lost);
         lost.wipe();
         addNodes(cluster.machines.places());
         subject.clients.start();
         remove(lost);
         subject.awaitReplicas();
         return true;
+    }
+
+    /// Just after a recovery, other tables may not have grown back yet.
+    private boolean hasOnlyCopy(SimNode node) {
+        return cluster.catalog().shardsOn(node.id()).values().stream()
+                .anyMatch(shard -> shard.configuration().voters().size() == 1);
     }
 
     private void remove(SimNode lost) {
