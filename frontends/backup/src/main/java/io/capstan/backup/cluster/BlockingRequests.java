@@ -25,8 +25,11 @@ final class BlockingRequests {
         }
     }
 
+    /// An expired request cannot be repeated as it is, but a new read has a new deadline.
     static boolean isTemporary(CapstanException failure) {
-        return failure.code().map(code -> code.retry() == ErrorCode.Retry.SAFE).orElse(true);
+        return failure.code()
+                .map(code -> code.retry() == ErrorCode.Retry.SAFE || code == ErrorCode.EXPIRED)
+                .orElse(true);
     }
 
     static Outcome.Done awaitDone(CompletionStage<RequestResult> read) {
