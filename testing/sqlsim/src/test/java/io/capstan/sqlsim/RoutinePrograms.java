@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /// a series call routines that can tell, and UPDATE's and DELETE's triggers commute.
 final class RoutinePrograms {
     private static final int LENGTH = 40;
+    private static final int BLOCK_LENGTH = 4;
     private static final Pattern RULE = Pattern.compile("<(\\w+)>|#");
 
     private static final String SCHEMA =
@@ -52,6 +53,12 @@ final class RoutinePrograms {
             update t set v = steady() where v < #
             update t set k = k + 100 where k = #
             delete from t where k % 3 = # % 3
+            insert into t values (#, #, #) on conflict (k) do update set v = t.v + 1 returning *
+            insert into t values (# + 20, #, #), (# + 40, #, #) returning *
+            insert into child values (#, #)
+            update t set v = v + 1 where k in (#, # + 20, # + 40)
+            delete from t where k = # returning *
+            select * from t where k in (#, # + 20, # + 40) order by k
             select <value>, <value>, (<read>) from generate_series(1, 2)
             select sum(bump()), sum(steady()) from t where k < #
             do $$ begin for i in 1..2 loop insert into log values (i, <value>); end loop; end $$
@@ -81,6 +88,7 @@ final class RoutinePrograms {
                             List.of(
                                     "null",
                                     "new.v := <value>",
+                                    "new.v := new.v + 1",
                                     "new.w := <reader>",
                                     "insert into log values (new.*)",
                                     "if <reader> % 7 = 3 then return null; end if",
@@ -92,9 +100,17 @@ final class RoutinePrograms {
         this.random = random;
     }
 
-    List<String> next() {
-        List<String> program = new ArrayList<>(SCHEMA.lines().map(this::expand).toList());
+    List<String> schema() {
+        return SCHEMA.lines().map(this::expand).toList();
+    }
+
+    /// Some run in a block. Queries for all rows follow.
+    List<String> statements() {
+        List<String> program = new ArrayList<>();
         for (int i = 0; i < LENGTH; i++) program.add(expand("<statement>"));
+        int block = random.below(LENGTH - BLOCK_LENGTH);
+        program.add(block + BLOCK_LENGTH, "commit");
+        program.add(block, "begin");
         program.addAll(
                 List.of(
                         "table t order by k",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.core.random.Randomness;
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,9 @@ class RoutineProgramsTest extends SimulatedSqlCases {
                         "set default_transaction_isolation = '"
                                 + (seed % 3 == 0 ? "serializable" : "read committed")
                                 + "'");
-                List<String> program = new RoutinePrograms(new Randomness(seed)).next();
+                var generator = new RoutinePrograms(new Randomness(seed));
+                List<String> program = new ArrayList<>(generator.schema());
+                program.addAll(generator.statements());
                 for (int i = 0; i < program.size(); i++) {
                     String expected = reference.run(program.get(i));
                     assertThat(expected).as(program.get(i)).doesNotMatch("42...");
@@ -51,6 +54,46 @@ class RoutineProgramsTest extends SimulatedSqlCases {
             }
         }
         assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void programsGetTheSameAnswersOnTheLoopAndOnAThreadSplitAndUnsplit() {
+        SqlConnection onLoop = connect(1);
+        SqlProcess process = onLoop.process();
+        run(onLoop, "create database split");
+        SqlConnection onThread =
+                on(process, () -> new SqlConnection(process, "capstan", 2, false, _ -> {}));
+        SqlConnection split =
+                on(
+                        process,
+                        () ->
+                                new SqlConnection(process, "split", 3, false, _ -> {})
+                                        .offeringOnLoop());
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + COUNT / 2; seed++) {
+            List<String> expected = answers(onThread, seed);
+            assertThat(answers(onLoop, seed))
+                    .as("seed %s on the loop", seed)
+                    .containsExactlyElementsOf(expected);
+            assertThat(
+                            answers(
+                                    split,
+                                    seed,
+                                    "alter table t split at values (10), (30)",
+                                    "alter table counter split at values (1)"))
+                    .as("seed %s, split", seed)
+                    .containsExactlyElementsOf(expected);
+        }
+        assertThat(onThread.completedOnLoop()).isZero();
+        assertThat(onLoop.completedOnLoop()).as("more than BEGIN and COMMIT").isGreaterThan(COUNT);
+    }
+
+    private List<String> answers(SqlConnection session, long seed, String... splits) {
+        var generator = new RoutinePrograms(new Randomness(seed));
+        run(session, generator.schema().toArray(String[]::new));
+        for (String sql : splits) on(session.process(), () -> session.execute(sql));
+        return generator.statements().stream()
+                .map(sql -> sql + ": " + answer(new SentStatement(session, sql)))
+                .toList();
     }
 
     @Test

@@ -126,6 +126,70 @@ class ShortStatementsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void theStatementsOfBenchmarksAndMappersRunOnTheLoop() {
+        run(
+                session,
+                "create type mood as enum ('good', 'bad')",
+                "create table a (id serial primary key, k int default 0, c char(9), name varchar(20) collate \"C\" unique, price numeric(9, 2), doc jsonb, tags text[], m mood, u uuid default gen_random_uuid(), at timestamp)",
+                "create index on a (k)",
+                "create table parts (id int primary key, n int) partition by hash (id)",
+                "create table part partition of parts for values with (modulus 1, remainder 0)",
+                "insert into a (name) values ('a'), ('b')",
+                "insert into parts values (1, 1)");
+        String statements =
+                """
+                select 1
+                select version(), current_user, current_setting('timezone')
+                select c from a where id = 1
+                update a set k = k + -5 where id = 1
+                update a set c = 'x' where id = 1
+                insert into log values ('a', current_timestamp)
+                delete from a where id = 2
+                insert into a (id, k, c, u) values (2, 1, 'x', null) returning id
+                update parts set n = n + 1 where id = 1
+                select n from parts where id = 1
+                select 1 as one from a where name = 'a' and id <> 2 limit 1
+                select count(*), max(k) from a where id = 1
+                select distinct k from a where id = any ('{1,2}') order by k limit 21 offset 0
+                select a.k, t.n from a left join t on t.id = a.k where a.id in (1, 2)
+                select a.k from a join t on t.id = a.id where a.id = 1 for update of a
+                select doc ->> 'a', tags[1], lower(name) from a where id = 1 and at is null
+                select k from a where (id = 1 or id = 2) and m = 'good' and k between 1 and 9
+                update a set price = coalesce(price, 0) * 1.5, at = now() where id = 1 and k = -5
+                update a set k = case when id = 1 then 2 else 3 end where id in (1, 2)
+                update a set doc = '{}', tags = array['a'], m = 'bad', k = default where id = 1
+                insert into t values (1, 1) on conflict (id) do update set n = excluded.n
+                """;
+        for (String start : List.of("select 1", "begin")) {
+            run(session, start);
+            assertThat(statements.lines().filter(sql -> !runsOnLoop(sql))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "raise notice 'a'",
+                "for i in 1..2 loop end loop",
+                "execute 'select 1'",
+                "notify a",
+                "begin exception when others then end",
+                "new.n := nextval('numbered_id_seq')",
+                "new.n := length(set_config('a.b', 'c', false))"
+            })
+    void aTriggerLeavesTheLoopWhenItReachesWhatIsNotReplayable(String statement) {
+        useTrigger("if new.n = 0 then " + statement + "; end if");
+        assertThat(runsOnLoop("update t set n = 1 where id = 1")).isTrue();
+        assertThat(runsOnLoop("update t set n = 0 where id = 1")).isFalse();
+    }
+
+    private boolean runsOnLoop(String sql) {
+        long before = session.completedOnLoop();
+        on(session.process(), () -> session.execute(sql));
+        return session.completedOnLoop() > before;
+    }
+
+    @Test
     void statementsSendOnlyTheRequestsThatTheyNeed() {
         run(session, "insert into log values ('first')");
         assertThat(requestsOf("select n from t where id = 1")).containsExactly("read");
@@ -203,9 +267,9 @@ class ShortStatementsTest extends SimulatedSqlCases {
     }
 
     private static String triggerFunction(String body) {
-        return "create or replace function changed() returns trigger language plpgsql as 'begin "
+        return "create or replace function changed() returns trigger language plpgsql as $$begin "
                 + body
-                + "; return new; end'";
+                + "; return new; end$$";
     }
 
     @Test

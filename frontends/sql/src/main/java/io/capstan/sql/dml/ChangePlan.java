@@ -3,6 +3,7 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.Projection;
 import io.capstan.sql.binder.TargetPlan;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.relation.RowCursor;
@@ -52,6 +53,13 @@ final class ChangePlan implements DmlPlan {
     public List<String> explain(PlanPrinter printer) {
         return ExplainLines.of(
                 set == null ? "Delete" : "Update", destination, List.of(), target.root(), printer);
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return target.root().isReplayable()
+                && (set == null || set.isReplayable())
+                && (returning == null || Replay.allowsAll(returning.values()));
     }
 
     @Override

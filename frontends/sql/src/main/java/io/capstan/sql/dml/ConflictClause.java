@@ -6,6 +6,7 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.plan.Leakproof;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
@@ -68,6 +69,11 @@ final class ConflictClause {
         mayLeak =
                 condition != null
                         && !Leakproof.isSafe(condition.expression(), condition.slots().toSet());
+    }
+
+    boolean isReplayable() {
+        return (set == null || set.isReplayable())
+                && (condition == null || Replay.allows(condition.expression()));
     }
 
     List<String> explain() {

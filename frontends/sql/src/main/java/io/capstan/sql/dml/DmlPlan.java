@@ -110,6 +110,11 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
 
     List<String> explain(PlanPrinter printer);
 
+    /// Whether the event loop may run it, undo its writes, and run it again.
+    default boolean isReplayable() {
+        return false;
+    }
+
     /// The table, if this is a plain INSERT of VALUES whose rows concern nothing but that table.
     default @Nullable WritableTable independentTarget() {
         return null;

@@ -10,6 +10,7 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.TableChanges;
+import io.capstan.sql.table.write.WritableTable;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -52,6 +53,15 @@ final class InsertColumns {
                             "cannot insert a non-DEFAULT value into column \"%s\"", column);
             throw identity ? error.withHint("Use OVERRIDING SYSTEM VALUE to override.") : error;
         }
+    }
+
+    boolean omitsOnlyReplayableDefaults() {
+        WritableTable table = destination.table();
+        if (table == null) return true;
+        var omitted = new BitSet();
+        omitted.set(0, table.definition().columns().size());
+        for (int position : positions) if (position >= 0) omitted.clear(position);
+        return omitted.stream().allMatch(table::hasReplayableDefault);
     }
 
     /// The complete row.

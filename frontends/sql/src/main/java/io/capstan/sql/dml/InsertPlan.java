@@ -5,6 +5,7 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
@@ -139,6 +140,14 @@ final class InsertPlan implements DmlPlan {
                 onConflict == null ? List.of() : onConflict.explain(),
                 source == null ? SourceOperator.oneRow() : source.subplan().root(),
                 printer);
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return (source == null || source.subplan().isReplayable())
+                && given.omitsOnlyReplayableDefaults()
+                && (onConflict == null || onConflict.isReplayable())
+                && (returning == null || Replay.allowsAll(returning.values()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Dml;
@@ -54,5 +55,9 @@ final class SetClause {
         for (int i = 0; i < values.length; i++) row[assignments.columns().get(i)] = values[i];
         destination.complete(row, changes, execution);
         return row;
+    }
+
+    boolean isReplayable() {
+        return assignments.subqueries().isEmpty() && Replay.allowsAll(assignments.values());
     }
 }

@@ -14,6 +14,12 @@ public record AdaptiveLookup(Operator direct, HashLookup hashed, long directPass
         return (passes <= directPasses ? direct : hashed).open(execution, demand);
     }
 
+    /// The hash table is only for many rows, and its scan moves the statement to a thread.
+    @Override
+    public boolean isReplayable() {
+        return direct.isReplayable();
+    }
+
     @Override
     public ExplainDescription describe() {
         return direct.describe().orElse("After " + directPasses + " Loops", hashed);

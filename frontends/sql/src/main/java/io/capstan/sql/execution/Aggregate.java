@@ -4,6 +4,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import java.util.List;
 
@@ -27,6 +28,13 @@ public record Aggregate(
 
     Reduction reduction() {
         return new Reduction.Groups(keys, calls);
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable()
+                && Replay.allowsAll(keys)
+                && calls.stream().allMatch(AggregateCall::isReplayable);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
 import java.util.List;
@@ -33,5 +34,9 @@ public record AggregateCall(
                         : Expressions.sql(arguments, ", "))
                 + (order.isEmpty() ? "" : " ORDER BY " + Ordering.sql(order))
                 + ")";
+    }
+
+    boolean isReplayable() {
+        return function.definition().isReplayable() && Replay.allowsAll(inputs());
     }
 }

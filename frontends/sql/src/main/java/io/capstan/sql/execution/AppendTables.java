@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -81,6 +82,12 @@ public record AppendTables(
                 return last != null;
             }
         };
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return inputs.values().stream().allMatch(Operator::isReplayable)
+                && Replay.allowsAll(Ordering.values(order));
     }
 
     @Override

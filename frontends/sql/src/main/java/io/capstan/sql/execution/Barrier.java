@@ -11,6 +11,11 @@ public record Barrier(Operator input) implements Operator {
     }
 
     @Override
+    public boolean isReplayable() {
+        return input.isReplayable();
+    }
+
+    @Override
     public ExplainDescription describe() {
         return ExplainDescription.of("Security Barrier", input);
     }

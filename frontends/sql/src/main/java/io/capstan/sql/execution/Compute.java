@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.type.Values;
 import java.util.List;
 
@@ -34,6 +35,12 @@ public record Compute(Operator input, List<Output> outputs) implements Operator 
             }
             return true;
         };
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable()
+                && outputs.stream().allMatch(output -> Replay.allows(output.value()));
     }
 
     @Override

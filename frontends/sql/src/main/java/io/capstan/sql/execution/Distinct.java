@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,6 +30,11 @@ public record Distinct(Operator input, SlotList slots, List<Expression> keys, in
 
     Reduction reduction() {
         return new Reduction.FirstOfKeys(keys);
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable() && Replay.allowsAll(keys);
     }
 
     @Override

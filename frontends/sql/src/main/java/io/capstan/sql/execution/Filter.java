@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import java.util.List;
 
 /// Passes the rows for which all conditions hold.
@@ -41,6 +42,11 @@ public record Filter(Operator input, List<Expression> conditions) implements Ope
             }
         }
         return true;
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable() && Replay.allowsAll(conditions);
     }
 
     @Override

@@ -20,6 +20,11 @@ public record FirstRows(List<Operator> inputs) implements Operator {
     }
 
     @Override
+    public boolean isReplayable() {
+        return inputs.stream().allMatch(Operator::isReplayable);
+    }
+
+    @Override
     public ExplainDescription describe() {
         return ExplainDescription.of("First Rows", inputs.toArray(new Operator[0]));
     }

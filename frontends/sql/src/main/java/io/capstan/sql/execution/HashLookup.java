@@ -33,6 +33,13 @@ public record HashLookup(
     }
 
     @Override
+    public boolean isReplayable() {
+        return input.isReplayable()
+                && match.isReplayable()
+                && (indexed == null || indexed.isReplayable());
+    }
+
+    @Override
     public ExplainDescription describe() {
         String title = match.buildKeys().isEmpty() ? "Materialize" : "Hash";
         return match.describe(ExplainDescription.of(title, input))

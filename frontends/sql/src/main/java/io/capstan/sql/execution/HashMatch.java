@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -48,5 +49,11 @@ public record HashMatch(
                 .using(buildKeys)
                 .using(probeKeys)
                 .withConditions("Join Filter", residual);
+    }
+
+    boolean isReplayable() {
+        return Replay.allowsAll(buildKeys)
+                && Replay.allowsAll(probeKeys)
+                && Replay.allowsAll(residual);
     }
 }

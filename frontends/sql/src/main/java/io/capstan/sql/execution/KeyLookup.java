@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
@@ -66,6 +67,11 @@ public record KeyLookup(
             table.slots().load(execution, row);
         }
         return row != null;
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return Replay.allowsAll(conditions);
     }
 
     @Override

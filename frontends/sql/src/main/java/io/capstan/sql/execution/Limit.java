@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,14 @@ public record Limit(Operator input, Bounds bounds) implements Operator {
                         bounds.ties(), Expressions.evaluate(bounds.ties(), execution));
             }
         };
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable()
+                && Replay.allows(bounds.count())
+                && Replay.allows(bounds.offset())
+                && Replay.allowsAll(bounds.ties());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.relation.TableReader;
 import java.util.List;
@@ -43,6 +44,11 @@ public record LockIfMatching(KeyLookup lookup, List<Expression> conditions) impl
         return expressions.stream()
                 .anyMatch(each ->
                         each.volatility() == Volatility.VOLATILE || isVolatile(each.operands()));
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return lookup.isReplayable() && Replay.allowsAll(conditions);
     }
 
     @Override

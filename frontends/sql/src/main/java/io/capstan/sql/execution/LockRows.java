@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
@@ -122,6 +123,11 @@ public record LockRows(
         return table.used().stream()
                 .anyMatch(column ->
                         !Objects.equals(values[column], execution.get(table.slots().get(column))));
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable() && Replay.allowsAll(recheck.conditions());
     }
 
     @Override

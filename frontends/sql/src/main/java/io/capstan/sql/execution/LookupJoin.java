@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -52,6 +53,11 @@ public record LookupJoin(
                 return true;
             }
         };
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return left.isReplayable() && right.isReplayable() && Replay.allowsAll(conditions);
     }
 
     @Override

@@ -34,6 +34,11 @@ public record MergeJoin(
     }
 
     @Override
+    public boolean isReplayable() {
+        return left.isReplayable() && right.isReplayable() && match.isReplayable();
+    }
+
+    @Override
     public ExplainDescription describe() {
         return match.describe(
                 "Merge Cond", ExplainDescription.of(type.title("Merge"), left, right));

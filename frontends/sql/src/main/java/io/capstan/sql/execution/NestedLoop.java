@@ -18,6 +18,11 @@ public record NestedLoop(Operator left, Operator right, JoinType type, SlotList 
     }
 
     @Override
+    public boolean isReplayable() {
+        return left.isReplayable() && right.isReplayable();
+    }
+
+    @Override
     public ExplainDescription describe() {
         if (right instanceof HashLookup lookup && !lookup.match().buildKeys().isEmpty())
             return ExplainDescription.of(type.title("Hash"), left, right);

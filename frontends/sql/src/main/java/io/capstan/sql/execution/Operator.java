@@ -13,6 +13,12 @@ public interface Operator {
 
     ExplainDescription describe();
 
+    /// Whether the event loop may run it, with its inputs and expressions, and run it again after
+    /// each wait. It must read only whole keys, and have no effect but row locks.
+    default boolean isReplayable() {
+        return false;
+    }
+
     /// Starts a pass over the rows. `demand` is how many the caller expects to read; it sizes reads
     /// and batches, and is no limit.
     default Cursor open(Execution execution, int demand) {

@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.spill.RowSorter;
@@ -34,6 +35,11 @@ public record Sort(
 
     Reduction reduction(int wanted) {
         return new Reduction.Top(order, wanted);
+    }
+
+    @Override
+    public boolean isReplayable() {
+        return input.isReplayable() && Replay.allowsAll(Ordering.values(order));
     }
 
     @Override

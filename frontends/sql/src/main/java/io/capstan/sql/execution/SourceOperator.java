@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.VirtualTable;
 import java.util.Iterator;
@@ -55,6 +56,11 @@ public sealed interface SourceOperator extends Operator {
 
     /// VALUES, or the one empty row of a SELECT without FROM.
     record OfValues(List<List<Expression>> rows, SlotList slots) implements SourceOperator {
+        @Override
+        public boolean isReplayable() {
+            return rows.stream().allMatch(Replay::allowsAll);
+        }
+
         @Override
         public Cursor newCursor(Execution execution, int demand) {
             Iterator<List<Expression>> remaining = rows.iterator();

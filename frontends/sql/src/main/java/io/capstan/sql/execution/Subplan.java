@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.relation.RowCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,5 +27,9 @@ public record Subplan(Operator root, List<Expression> outputs) {
                 return null;
             }
         };
+    }
+
+    public boolean isReplayable() {
+        return root.isReplayable() && Replay.allowsAll(outputs);
     }
 }

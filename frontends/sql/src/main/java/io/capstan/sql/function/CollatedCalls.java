@@ -26,13 +26,7 @@ final class CollatedCalls {
                         ? body(call.name(), collation)
                         : null;
         return new ResolvedCall(
-                body == null
-                        ? original
-                        : new FunctionDefinition(
-                                original.signature(),
-                                original.volatility(),
-                                original.isStrict(),
-                                body),
+                body == null ? original : original.with(body),
                 call.argumentTypes().stream().map(type -> type.withCollation(collation)).toList(),
                 call.resultType().withCollation(collation));
     }

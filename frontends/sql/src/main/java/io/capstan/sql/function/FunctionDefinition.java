@@ -7,16 +7,19 @@ import java.util.Optional;
 /// One overload of a function or an operator. A strict one is not run if an argument is NULL.
 ///
 /// @param isBatchable whether a statement may call it for later rows before it writes earlier ones
+/// @param isReplayable whether the event loop may call it, and call it again in each pass of a
+///   statement
 public record FunctionDefinition(
         Signature signature,
         Volatility volatility,
         boolean isStrict,
         FunctionBody body,
-        boolean isBatchable) {
-    /// A volatile function is not batchable unless it says so.
+        boolean isBatchable,
+        boolean isReplayable) {
+    /// Unless it says so, a function is not replayable, and a volatile one is not batchable.
     public FunctionDefinition(
             Signature signature, Volatility volatility, boolean isStrict, FunctionBody body) {
-        this(signature, volatility, isStrict, body, volatility != Volatility.VOLATILE);
+        this(signature, volatility, isStrict, body, volatility != Volatility.VOLATILE, false);
     }
 
     public String name() {
@@ -24,7 +27,21 @@ public record FunctionDefinition(
     }
 
     public FunctionDefinition with(Signature other) {
-        return new FunctionDefinition(other, volatility, isStrict, body, isBatchable);
+        return new FunctionDefinition(other, volatility, isStrict, body, isBatchable, isReplayable);
+    }
+
+    /// The other body must do the same kind of work.
+    FunctionDefinition with(FunctionBody other) {
+        return new FunctionDefinition(
+                signature, volatility, isStrict, other, isBatchable, isReplayable);
+    }
+
+    FunctionDefinition asBatchable() {
+        return new FunctionDefinition(signature, volatility, isStrict, body, true, isReplayable);
+    }
+
+    FunctionDefinition asReplayable() {
+        return new FunctionDefinition(signature, volatility, isStrict, body, isBatchable, true);
     }
 
     /// The call with arguments of these types, if they fit.

@@ -81,14 +81,16 @@ public final class FunctionRegistry {
     /// statement does nor have an effect that must wait for it.
     public void batchable(String... names) {
         List<String> declared = List.of(names);
+        definitions.replaceAll(each -> declared.contains(each.name()) ? each.asBatchable() : each);
+    }
+
+    /// Declares that these functions, as they exist so far, have no effect, never wait, and take
+    /// time and memory in proportion to their arguments. Spaces separate the names.
+    public void replayable(String names) {
+        List<String> declared = List.of(names.split(" ", -1));
         definitions.replaceAll(each ->
-                declared.contains(each.name())
-                        ? new FunctionDefinition(
-                                each.signature(),
-                                each.volatility(),
-                                each.isStrict(),
-                                each.body(),
-                                true)
+                declared.contains(each.name()) && each.volatility() != Volatility.VOLATILE
+                        ? each.asReplayable()
                         : each);
     }
 

@@ -28,7 +28,8 @@ record Blocks(Compilation unit, Source in) {
                     in.expect("begin");
                     var statements = new Statements(unit);
                     Step body = statements.sequence();
-                    Step guarded = in.accept("exception") ? guard(body, handlers()) : body;
+                    Step guarded =
+                            in.accept("exception") ? guard(body, handlers()).onThread() : body;
                     in.expect("end");
                     statements.endLabel(name);
                     return call -> {

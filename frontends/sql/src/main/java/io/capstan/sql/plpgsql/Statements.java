@@ -15,7 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the compiler of a statement by its first word, and compiles the simplest ones.
 record Statements(Compilation unit, Source in) {
     /// A statement, and what CONTEXT calls its kind.
-    record Compiled(String kind, Step step) {}
+    ///
+    /// @param isReplayable whether a trigger may run it on the event loop, in each pass of its
+    ///   statement. The statements, plans and functions inside it answer for themselves.
+    record Compiled(String kind, Step step, boolean isReplayable) {
+        Compiled(String kind, Step step) {
+            this(kind, step, false);
+        }
+
+        Compiled replayable() {
+            return new Compiled(kind, step, true);
+        }
+    }
 
     Statements(Compilation unit) {
         this(unit, unit.in);
@@ -30,7 +41,10 @@ record Statements(Compilation unit, Source in) {
             Compiled compiled = unit.nested(() -> statement(label));
             statements.add(
                     new Sequence.Located(
-                            "line " + line + " at " + compiled.kind(), compiled.step()));
+                            "line " + line + " at " + compiled.kind(),
+                            compiled.isReplayable()
+                                    ? compiled.step()
+                                    : compiled.step().onThread()));
         }
         return new Sequence(statements);
     }
@@ -63,12 +77,13 @@ record Statements(Compilation unit, Source in) {
         Compiled compiled =
                 switch (in.syntax()) {
                     case "declare", "begin" ->
-                            new Compiled("statement block", new Blocks(unit).block(label));
+                            new Compiled("statement block", new Blocks(unit).block(label))
+                                    .replayable();
                     case "loop", "while", "for", "foreach" -> new Loops(unit, label).loop();
                     default -> {
                         if (label != null || in.atEnd()) throw in.syntaxError();
                         yield isAssignment()
-                                ? new Compiled("assignment", assignment())
+                                ? new Compiled("assignment", assignment()).replayable()
                                 : unlabeled();
                     }
                 };
@@ -81,13 +96,13 @@ record Statements(Compilation unit, Source in) {
         var cursors = new CursorStatements(unit);
         String word = in.syntax().toUpperCase(Locale.ROOT);
         return switch (in.syntax()) {
-            case "if" -> new Compiled(word, new Conditionals(unit).ifStatement());
-            case "case" -> new Compiled(word, new Conditionals(unit).caseStatement());
-            case "exit", "continue" -> new Compiled(word, exit());
-            case "return" -> new Returns(unit).statement();
+            case "if" -> new Compiled(word, new Conditionals(unit).ifStatement()).replayable();
+            case "case" -> new Compiled(word, new Conditionals(unit).caseStatement()).replayable();
+            case "exit", "continue" -> new Compiled(word, exit()).replayable();
+            case "return" -> new Returns(unit).statement().replayable();
             case "raise" -> new Compiled(word, Raise.compile(unit));
-            case "assert" -> new Compiled(word, assertion());
-            case "get" -> Diagnostics.compile(unit);
+            case "assert" -> new Compiled(word, assertion()).replayable();
+            case "get" -> Diagnostics.compile(unit).replayable();
             case "perform" -> new Compiled(word, sql.perform());
             case "execute" -> new Compiled(word, sql.execute());
             case "call", "do" -> new Compiled(word, sql.call());
@@ -97,9 +112,9 @@ record Statements(Compilation unit, Source in) {
             case "close" -> new Compiled(word, cursors.close());
             case "null" -> {
                 in.next();
-                yield new Compiled(word, _ -> null);
+                yield new Compiled(word, _ -> null).replayable();
             }
-            default -> new Compiled("SQL statement", sql.plain());
+            default -> new Compiled("SQL statement", sql.plain()).replayable();
         };
     }
 

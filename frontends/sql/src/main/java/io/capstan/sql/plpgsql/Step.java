@@ -16,4 +16,12 @@ interface Step {
             return null;
         };
     }
+
+    /// The same step, which first leaves the event loop.
+    default Step onThread() {
+        return call -> {
+            call.session().requireThread();
+            return run(call);
+        };
+    }
 }

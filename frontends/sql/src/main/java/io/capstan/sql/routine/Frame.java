@@ -113,7 +113,6 @@ public class Frame {
 
     /// Counts one round of a loop.
     public void step() {
-        if (steps == 0) session.requireThread();
         if (++steps % STEPS_PER_INTERRUPT_CHECK == 0) functions.checkInterrupt();
     }
 

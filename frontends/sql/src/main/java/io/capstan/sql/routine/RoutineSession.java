@@ -27,7 +27,7 @@ public interface RoutineSession {
 
     StatementContext context();
 
-    /// Call it before work that is too long for the event loop, or that cannot be repeated.
+    /// Leaves the event loop, to compile or to run a statement that is not declared replayable.
     void requireThread();
 
     /// The memory of the running statement.

@@ -57,8 +57,9 @@ final class HeldInserts {
     }
 
     boolean takes(RowPlan plan) {
-        return known.contains(plan)
-                || (context.deadline().maySuspend() && plan.independentTarget() != null);
+        return context.deadline().maySuspend()
+                ? plan.isReplayable() && plan.independentTarget() != null
+                : known.contains(plan);
     }
 
     /// Returns the number of rows.

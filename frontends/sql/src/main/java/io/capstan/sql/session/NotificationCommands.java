@@ -57,7 +57,6 @@ record NotificationCommands(SessionContext context) {
     }
 
     private PendingNotifications pending() {
-        context.deadline().requireThread();
         return context.state().notifications().pending();
     }
 

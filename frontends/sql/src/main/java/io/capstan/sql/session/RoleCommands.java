@@ -30,7 +30,6 @@ record RoleCommands(SessionContext context) {
 
     void run(RoleStatement statement) {
         context.requireReadWrite(statement.command());
-        context.deadline().requireThread();
         context.transaction().verifyCatalog();
         var _ = access().roles().newest();
         switch (statement) {

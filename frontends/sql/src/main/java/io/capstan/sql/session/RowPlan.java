@@ -32,7 +32,7 @@ final class RowPlan implements Plan {
     private final SessionContext context;
     private final Body body;
     private final BoundStatement bound;
-    private final boolean usesOnlyStoredTables;
+    private final boolean isReplayable;
     private final Optional<List<ResultColumn>> columns;
 
     RowPlan(Statement statement, StatementBinder binder, SessionContext context) {
@@ -47,7 +47,7 @@ final class RowPlan implements Plan {
             columns = describe(plan.columns());
         }
         bound = binder.finish();
-        usesOnlyStoredTables = bound.relations().stream().allMatch(StoredTable.class::isInstance);
+        isReplayable = isReplayable(body, bound);
     }
 
     /// For a query that is bound already.
@@ -56,7 +56,7 @@ final class RowPlan implements Plan {
         body = new Reading(plan);
         columns = describe(plan.columns());
         bound = binder.finish();
-        usesOnlyStoredTables = bound.relations().stream().allMatch(StoredTable.class::isInstance);
+        isReplayable = isReplayable(body, bound);
     }
 
     private static Optional<List<ResultColumn>> describe(List<OutputColumn> outputs) {
@@ -118,9 +118,18 @@ final class RowPlan implements Plan {
         return body instanceof Writing && !bound.locksRows();
     }
 
-    /// Other relations compute their rows, or ask other nodes for them.
-    boolean usesOnlyStoredTables() {
-        return usesOnlyStoredTables;
+    /// Whether all its nodes and functions declare that a [ShortRun] may repeat them.
+    boolean isReplayable() {
+        return isReplayable;
+    }
+
+    private static boolean isReplayable(Body body, BoundStatement bound) {
+        if (bound.modifies() || !bound.relations().stream().allMatch(StoredTable.class::isInstance))
+            return false;
+        return switch (body) {
+            case Reading(QueryPlan plan) -> plan.subplan().isReplayable();
+            case Writing(DmlPlan plan) -> plan.isReplayable();
+        };
     }
 
     boolean usesRelations() {

@@ -279,7 +279,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     /// The running statement is about to do something that no rollback undoes.
     void forbidRepetition() {
-        deadline.requireThread();
         repeatable = false;
     }
 

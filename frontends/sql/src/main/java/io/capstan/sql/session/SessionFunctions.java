@@ -43,6 +43,9 @@ final class SessionFunctions {
                 registerSleeps(registry.volatileResult());
                 registry.volatileResult()
                         .scalar("current_query() text", call -> context(call).activity().query());
+                BuiltIns.declareReplayable(registry);
+                registry.replayable("current_user session_user current_database");
+                registry.replayable("current_setting pg_backend_pid version");
             });
 
     private SessionFunctions() {}

@@ -72,7 +72,6 @@ final class SessionNotifications {
 
     /// Commits the transaction with what is pending. After a failure that is still pending.
     void commit(@Nullable SqlTransaction open, Runnable commitStore) {
-        database.waitLimit().requireThread();
         Set<String> channels = pending.applyTo(listening.keySet());
         boolean beginsListening = !listening.keySet().containsAll(channels);
         var batch =

@@ -127,7 +127,6 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     }
 
     private @Nullable Object call(int oid, Arguments arguments, @Nullable ResultSet results) {
-        requireThread();
         context.access().requireExecute(oid);
         if (!context.transaction().readsThePast()) return invoke(oid, arguments, results);
         boolean byPolicy =
@@ -181,7 +180,6 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public List<SqlType> query(String sql, Consumer<@Nullable Object[]> rows) {
-        requireThread();
         beforeCall();
         StatementResult enclosing = context.state().cursors().suspendRunning();
         atomicCalls++;
@@ -414,7 +412,6 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public List<Statement> parse(String text) {
-        requireThread();
         return context.accounting().parseNested(text, context.settings()::notice);
     }
 
@@ -437,7 +434,6 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     /// succeed.
     @Override
     public @Nullable SqlException inSubtransaction(Runnable work) {
-        requireThread();
         TransactionState state = context.state();
         held.write();
         if (frame().isReadOnly()) context.releaseHeldRows();
@@ -492,7 +488,6 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public void notice(Notice notice) {
-        requireThread();
         held.write();
         if (context.routineNotices().isFull()) context.forbidRepetition();
         if (context.routineNotices().isNew(notice)) context.settings().notice(notice);
@@ -510,7 +505,6 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public String unusedCursorName() {
-        requireThread();
         String name;
         do name = "<unnamed portal " + ++cursorNumber + ">";
         while (hasCursor(name));

@@ -28,7 +28,6 @@ final class SharedSnapshots {
     }
 
     private static String export(SessionContext context) {
-        context.deadline().requireThread();
         String digits =
                 HexFormat.of().withUpperCase().toHexDigits(context.transaction().exportSnapshot());
         return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
@@ -48,7 +47,6 @@ final class SharedSnapshots {
                     "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
         Matcher parts = IDENTIFIER.matcher(identifier);
         if (!parts.matches()) throw invalid(identifier);
-        context.deadline().requireThread();
         context.settings().set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
         try {
             long exported = Long.parseLong(parts.group(1) + parts.group(2), 16);

@@ -55,8 +55,8 @@ final class ShortRun {
     private StatementResult compute() {
         if (++passes > 1) runner.rewind(begun);
         if (passes > MAX_PASSES
-                || !(statement.currentPlan() instanceof RowPlan plan
-                        && plan.usesOnlyStoredTables())) throw Suspension.NEEDS_THREAD;
+                || !(statement.currentPlan() instanceof RowPlan plan && plan.isReplayable()))
+            throw Suspension.NEEDS_THREAD;
         if (passes == 1)
             optimistic = commits() && plan.onlyWrites() && session.offers().mayBeOptimistic();
         if (optimistic) begun.transaction().beOptimistic();

@@ -78,5 +78,20 @@ public final class BuiltIns {
         ShapeFunctions.register(registry);
         Aggregates.register(registry);
         WindowFunctions.register(registry);
+        declareReplayable(registry);
+    }
+
+    /// Also for the overloads that sessions add.
+    public static void declareReplayable(FunctionRegistry registry) {
+        registry.replayable("= <> < <= > >= + - * / % & | # << >> || -> ->> #> #>> ?");
+        registry.replayable("abs ceil ceiling floor mod sign");
+        registry.replayable("length char_length octet_length lower upper substr substring");
+        registry.replayable("left right btrim ltrim rtrim concat md5");
+        registry.replayable("cardinality array_length array_append");
+        registry.replayable("now transaction_timestamp statement_timestamp current_timestamp");
+        registry.replayable("current_date localtime localtimestamp");
+        registry.replayable("date_trunc date_part extract timezone");
+        registry.replayable("count sum avg min max bool_and bool_or every");
+        registry.replayable("array_agg string_agg json_agg jsonb_agg");
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Replay;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.CheckConstraint;
@@ -198,6 +199,14 @@ public final class WritableTable {
 
     @Nullable RowExpression defaultOf(int position) {
         return defaults.get(position);
+    }
+
+    /// A default without an expression takes a value of a sequence.
+    public boolean hasReplayableDefault(int position) {
+        RowExpression value = defaults.get(position);
+        return value == null
+                ? definition().columns().get(position).defaultValue() instanceof ColumnDefault.None
+                : Replay.allows(value.expression());
     }
 
     List<Check> checks() {
