@@ -56,6 +56,8 @@ final class RoutinePrograms {
             insert into t values (#, #, #) on conflict (k) do update set v = t.v + 1 returning *
             insert into t values (# + 20, #, #), (# + 40, #, #) returning *
             insert into child values (#, #)
+            with l as (insert into log values (#, <value>, (<read>))) insert into t values (# + 40, <value>) returning *
+            with u as (update t set v = <value> where k = #) select <value>, (<read>)
             update t set v = v + 1 where k in (#, # + 20, # + 40)
             delete from t where k = # returning *
             select * from t where k in (#, # + 20, # + 40) order by k

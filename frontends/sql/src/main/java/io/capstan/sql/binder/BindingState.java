@@ -59,7 +59,7 @@ final class BindingState {
     private final List<SlotValue> references = new ArrayList<>();
     private final Map<Integer, Relation> relations = new LinkedHashMap<>();
     private final Map<Integer, Integer> virtualTableSlots = new LinkedHashMap<>();
-    private final Map<Integer, WriteInWith> modifications = new LinkedHashMap<>();
+    final WritesInWith modifications = new WritesInWith();
     private final Map<Integer, Relation> namedRelations = new LinkedHashMap<>();
     private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
@@ -227,7 +227,7 @@ final class BindingState {
 
     /// Returns the slot for the rows that the modification returns.
     int addModification(WriteInWith modification) {
-        modifications.put(slots.count(), modification);
+        modifications.add(slots.count(), modification);
         return slots.allocate();
     }
 

@@ -1,6 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.execution.HeldRows;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Need;
@@ -12,7 +11,6 @@ import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.UnreadValue;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What is known of a statement once all its parts are bound. Its plans and expressions run only in
@@ -25,7 +23,7 @@ public final class BoundStatement {
     private final List<Relation> relations;
     private final boolean locksRows;
     private final boolean namesUserTypes;
-    private final Map<Integer, WriteInWith> modificationsBySlot;
+    private final WritesInWith modifications;
     private final int slotCount;
     private final CalledFunctions called;
     private final Estimates estimates;
@@ -34,7 +32,7 @@ public final class BoundStatement {
             List<SqlType> parameterTypes,
             List<Relation> relations,
             boolean locksRows,
-            Map<Integer, WriteInWith> modificationsBySlot,
+            WritesInWith modifications,
             int slotCount,
             List<Need> needs,
             List<Integer> namedOids,
@@ -51,7 +49,7 @@ public final class BoundStatement {
         this.parameterTypes = parameterTypes;
         this.relations = relations;
         this.locksRows = locksRows;
-        this.modificationsBySlot = modificationsBySlot;
+        this.modifications = modifications;
         this.slotCount = slotCount;
     }
 
@@ -92,7 +90,11 @@ public final class BoundStatement {
 
     /// Whether its WITH clause contains INSERT, UPDATE or DELETE.
     public boolean modifies() {
-        return !modificationsBySlot.isEmpty();
+        return !modifications.isEmpty();
+    }
+
+    public WritesInWith modifications() {
+        return modifications;
     }
 
     /// Such a statement may run in a read-only transaction.
@@ -119,7 +121,7 @@ public final class BoundStatement {
         return false;
     }
 
-    /// Begins one run, and carries out the modifications of WITH.
+    /// Begins one run, and carries out the modifications of WITH that are not postponed.
     public Execution start(StatementContext context, @Nullable Object[] parameters) {
         requirePrivileges(context);
         var execution =
@@ -128,8 +130,7 @@ public final class BoundStatement {
                         UnreadValue.readAll(parameters, parameterTypes, context.functions()),
                         slotCount);
         if (called.unbatchable()) execution.goRowByRow();
-        modificationsBySlot.forEach((slot, modification) ->
-                execution.set(slot, new HeldRows(modification.run(execution))));
+        modifications.runEarly(execution);
         return execution;
     }
 }

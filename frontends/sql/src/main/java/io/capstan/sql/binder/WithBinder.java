@@ -281,7 +281,11 @@ final class WithBinder {
         return new CommonTable.Available(
                 table.name(),
                 rename(table, columns),
-                slots -> new SourceOperator.OfHeldRows("CTE Scan on " + table.name(), slots, slot),
+                slots -> {
+                    state.modifications.noteRead(slot);
+                    return new SourceOperator.OfHeldRows(
+                            "CTE Scan on " + table.name(), slots, slot);
+                },
                 GUESSED_WORKING_ROWS,
                 List.of());
     }

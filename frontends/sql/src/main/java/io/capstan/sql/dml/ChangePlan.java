@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.SelectItem;
@@ -16,6 +17,7 @@ import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// UPDATE, or DELETE if there is no SET. It locks and changes its rows in batches.
@@ -60,6 +62,11 @@ final class ChangePlan implements DmlPlan {
         return target.root().isReplayable()
                 && (set == null || set.isReplayable())
                 && (returning == null || Replay.allowsAll(returning.values()));
+    }
+
+    @Override
+    public Optional<Relation> searchedTarget() {
+        return Optional.of(destination.relation().base());
     }
 
     @Override

@@ -151,6 +151,11 @@ final class InsertPlan implements DmlPlan {
     }
 
     @Override
+    public int needsKeysIn() {
+        return onConflict == null ? destination.relation().base().oid() : 0;
+    }
+
+    @Override
     public AffectedRows execute(Execution execution) {
         RowChanges changes = destination.open(execution, List.of());
         ConflictClause.Run upsert = onConflict == null ? null : onConflict.open(execution, changes);

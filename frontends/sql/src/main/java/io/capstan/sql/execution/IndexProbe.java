@@ -7,6 +7,9 @@ import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.TokenQuery;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.SpilledElements;
+import io.capstan.sql.type.ValueLimits;
+import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +34,9 @@ public sealed interface IndexProbe extends Operator {
             Object value = operand.evaluate(execution);
             if (!isAny || !(value instanceof ArrayValue array))
                 return part.query(operator, value, execution.functions());
+            if (array.elements() instanceof SpilledElements)
+                execution.memory().requireFree(Values.sizeBytes(array));
+            ValueLimits.checkElements(array.size());
             var queries = new ArrayList<TokenQuery>();
             for (Object element : array.elements()) {
                 execution.step();

@@ -5,6 +5,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.SpilledElements;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,14 +38,18 @@ final class KeyCombinations implements RowCursor {
             case KeyValues.Null() -> values.add(null);
             case KeyValues.One(Expression expression) ->
                     Optional.ofNullable(expression.evaluate(execution)).ifPresent(values::add);
-            case KeyValues.AnyOf(Expression array) -> values.addAll(sortedElements(array));
+            case KeyValues.AnyOf(Expression array) -> {
+                return sortedElements(array);
+            }
         }
         return values;
     }
 
-    private Set<Object> sortedElements(Expression array) {
+    private List<@Nullable Object> sortedElements(Expression array) {
         Set<Object> sorted = new TreeSet<>(Values.comparator(array.type().element()));
         if (array.evaluate(execution) instanceof ArrayValue value) {
+            if (value.elements() instanceof SpilledElements spilled)
+                return spilled.sorted(array.type().element());
             for (Object element : value.elements()) {
                 execution.step();
                 if (element != null) {
@@ -52,7 +57,7 @@ final class KeyCombinations implements RowCursor {
                 }
             }
         }
-        return sorted;
+        return new ArrayList<>(sorted);
     }
 
     @Override

@@ -64,8 +64,10 @@ public record PartitionChoice(
         switch (part) {
             case KeyValues.One(Expression value) -> values.add(valueOf.apply(value));
             case KeyValues.AnyOf(Expression array) -> {
-                if (valueOf.apply(array) instanceof ArrayValue elements)
+                if (valueOf.apply(array) instanceof ArrayValue elements) {
+                    if (elements.size() > MAX_COMBINATIONS) return elements.elements();
                     values.addAll(elements.elements());
+                }
             }
             case KeyValues.Null _ -> {
                 values.add(null);

@@ -11,6 +11,7 @@ import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,13 +37,15 @@ public record Subquery(
         SCALAR,
         EXISTS,
         ARRAY,
+        /// An array of any size, which only a comparison with ANY or ALL reads.
+        CANDIDATES,
         ANY,
         ALL
     }
 
     @Override
     public SqlType type() {
-        return kind == Kind.ARRAY && !output.type().isArray()
+        return (kind == Kind.ARRAY || kind == Kind.CANDIDATES) && !output.type().isArray()
                 ? output.type().array()
                 : output.type();
     }
@@ -65,7 +68,7 @@ public record Subquery(
         return switch (kind) {
             case SCALAR -> onlyValue(execution);
             case EXISTS -> root.open(execution, 1).next();
-            case ARRAY -> allValues(execution);
+            case ARRAY, CANDIDATES -> allValues(execution);
             case ANY -> search(true, execution);
             case ALL -> search(false, execution);
         };
@@ -93,12 +96,31 @@ public record Subquery(
         while (rows.next()) {
             values.add(output.evaluate(execution));
             memory.adjust(Long.BYTES + Values.sizeBytes(values.getLast()));
+            if (kind == Kind.CANDIDATES
+                    && isTooLarge(values.size(), memory)
+                    && execution.context().memory().canSpill())
+                return spill(values, rows, execution);
         }
         if (output.type().isArray() && values.contains(null)) {
             throw new SqlException(
                     SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
         }
         return Composite.NewArray.of(values, output.type().isArray());
+    }
+
+    /// A cast and a hash set of the values need up to three times as much again.
+    private static boolean isTooLarge(int count, MemoryBudget memory) {
+        return count == ValueLimits.MAX_ARRAY_ELEMENTS
+                || 3 * memory.reservedBytes()
+                        > Math.min(ValueLimits.MAX_HEAP_BYTES, memory.freeBytes());
+    }
+
+    private ArrayValue spill(List<@Nullable Object> first, Cursor rest, Execution execution) {
+        var all = new SubqueryElements(execution.renewMemory(memorySlot), execution);
+        all.addAll(first);
+        first.clear();
+        while (rest.next()) all.add(output.evaluate(execution));
+        return new ArrayValue(List.of(new ArrayValue.Dimension(1, all.size())), all);
     }
 
     private @Nullable Boolean search(boolean decisive, Execution execution) {

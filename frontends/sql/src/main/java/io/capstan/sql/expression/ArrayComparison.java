@@ -3,6 +3,7 @@ package io.capstan.sql.expression;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.SpilledElements;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Values;
 import java.util.LinkedHashSet;
@@ -59,6 +60,11 @@ public record ArrayComparison(
     }
 
     private @Nullable Boolean probe(Object value, ArrayValue candidates, Execution execution) {
+        if (candidates.elements() instanceof SpilledElements spilled) {
+            if (spilled.has(operator.argumentTypes().getLast(), Values.hashKey(left.type(), value)))
+                return !all;
+            return spilled.hasNull() ? null : all;
+        }
         Elements elements =
                 execution.get(hashSlot.getAsInt()) instanceof Elements known
                         ? known

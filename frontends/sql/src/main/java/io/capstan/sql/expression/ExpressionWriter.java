@@ -3,9 +3,13 @@ package io.capstan.sql.expression;
 import io.capstan.core.Invariant;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.function.builtin.BuiltIns;
+import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.SpilledElements;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeCodec;
 import io.capstan.sql.type.ValueEncoding;
@@ -108,7 +112,11 @@ public final class ExpressionWriter {
     public void write(Expression node, Execution execution, WireWriter out) {
         if (isConstant(node, variableSlots)) {
             TypeCodec.INSTANCE.write(node.type(), out.u8(CONSTANT));
-            ValueEncoding.write(out, node.type(), node.evaluate(execution));
+            Object value = node.evaluate(execution);
+            if (value instanceof ArrayValue(_, SpilledElements _))
+                throw new SqlException(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED, "too many values to send to a shard");
+            ValueEncoding.write(out, node.type(), value);
         } else if (node instanceof SlotValue value) {
             out.u8(VARIABLE).varint(variables.lastIndexOf(value.slot()));
         } else if (node instanceof Let let) {

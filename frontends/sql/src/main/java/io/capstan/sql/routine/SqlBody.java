@@ -141,11 +141,12 @@ public final class SqlBody implements RoutineBody {
     }
 
     private @Nullable Object run(Call frame, @Nullable ResultSet results) {
+        if (routine.returnsVoid() && isInlinedByPostgres()) return voidValue(frame);
         int withoutResult = routine.returnsVoid() ? statements.size() : statements.size() - 1;
         for (; frame.number <= withoutResult; frame.number++) {
             var _ = runChecked(statements.get(frame.number - 1), frame, Long.MAX_VALUE, null);
         }
-        if (routine.returnsVoid()) return routine.definition().isProcedure() ? null : "";
+        if (routine.returnsVoid()) return null;
         if (statements.isEmpty()) check(null);
         MemoryBudget memory = results == null ? null : frame.session().memory().newShare();
         List<@Nullable Object[]> rows = memory == null ? new ArrayList<>(1) : new RowList(memory);
@@ -164,6 +165,33 @@ public final class SqlBody implements RoutineBody {
             return null;
         } finally {
             if (memory != null) memory.releaseAll();
+        }
+    }
+
+    private boolean isInlinedByPostgres() {
+        RoutineDefinition definition = routine.definition();
+        return statements.size() == 1
+                && !definition.isProcedure()
+                && !definition.returnsSet()
+                && !definition.options().isSecurityDefiner()
+                && definition.options().settings().isEmpty()
+                && statements.getFirst().syntax() instanceof Query query
+                && EmbeddedExpression.soleExpression(query) != null;
+    }
+
+    /// A void function returns NULL, unless it stands for an expression of that type.
+    private @Nullable Object voidValue(Call frame) {
+        MemoryBudget memory = frame.session().memory().newShare();
+        try {
+            var rows = new RowList(memory);
+            SqlType row = statements.getFirst().run(frame, Long.MAX_VALUE, rows).rowType();
+            return rows.size() == 1
+                            && row != null
+                            && row.fields().getFirst().type().is(SqlType.VOID)
+                    ? rows.getFirst()[0]
+                    : null;
+        } finally {
+            memory.releaseAll();
         }
     }
 

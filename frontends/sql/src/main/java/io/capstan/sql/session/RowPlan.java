@@ -47,6 +47,7 @@ final class RowPlan implements Plan {
             columns = describe(plan.columns());
         }
         bound = binder.finish();
+        bound.modifications().postponeUnread(body instanceof Writing(DmlPlan main) ? main : null);
         isReplayable = isReplayable(body, bound);
     }
 
@@ -186,6 +187,7 @@ final class RowPlan implements Plan {
         if (!onlyReads()) context.allowStaging();
         if (callsVolatileRoutines()) {
             context.view().freeze(context.memory());
+            context.useRows(bound.modifications().searchedTargets());
             if (bound.called().stableRoutines()) context.view().mayReadAnyTable();
         }
         context.useRows(bound.relations());
@@ -213,6 +215,7 @@ final class RowPlan implements Plan {
         if (!onlyReads()) {
             result.skipChanged(locked);
             result.bufferAll(context.memoryLimitBytes());
+            bound.modifications().runLate(execution);
             context.writes().finish();
         } else if (callsVolatileRoutines() && !context.routines().isRunning()) {
             // The client must not see a row of a statement that a conflict may still repeat.
@@ -224,7 +227,11 @@ final class RowPlan implements Plan {
     }
 
     private StatementResult modify(DmlPlan plan, Execution execution) {
-        AffectedRows affected = plan.execute(execution);
+        AffectedRows affected =
+                bound.modifies()
+                        ? context.writes().asPart(() -> plan.execute(execution))
+                        : plan.execute(execution);
+        bound.modifications().runLate(execution);
         context.writes().finish();
         context.transaction().verifyWrittenTables(affected.count() > 0);
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();

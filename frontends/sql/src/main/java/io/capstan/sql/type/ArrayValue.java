@@ -31,8 +31,10 @@ public record ArrayValue(List<Dimension> dimensions, List<@Nullable Object> elem
     public ArrayValue {
         dimensions = elements.isEmpty() ? List.of() : List.copyOf(dimensions);
         ValueLimits.checkDimensions(dimensions.size());
-        ValueLimits.checkElements(elements.size());
-        ValueLimits.checkHeap(Values.sizeOfAll(elements, 1));
+        if (!(elements instanceof SpilledElements)) {
+            ValueLimits.checkElements(elements.size());
+            ValueLimits.checkHeap(Values.sizeOfAll(elements, 1));
+        }
     }
 
     public static ArrayValue of(List<? extends @Nullable Object> elements) {
@@ -89,6 +91,8 @@ public record ArrayValue(List<Dimension> dimensions, List<@Nullable Object> elem
 
     /// Converts the elements that are not NULL.
     public ArrayValue map(UnaryOperator<Object> conversion) {
+        if (elements instanceof SpilledElements spilled)
+            return new ArrayValue(dimensions, spilled.map(conversion));
         var converted = new ArrayList<@Nullable Object>(size());
         long bytes = 0;
         for (Object element : elements) {

@@ -134,13 +134,13 @@ class RoutineTest {
     }
 
     @Test
-    void aStableFunctionFailsRatherThanSeeTheWritesOfItsStatement() {
+    void aStableFunctionSeesNoneOfTheManyWritesOfItsStatement() {
         db.execute(
                 """
                 CREATE FUNCTION fill() RETURNS void LANGUAGE sql AS 'INSERT INTO t SELECT generate_series(2, 10002)';
                 CREATE FUNCTION size() RETURNS int8 STABLE LANGUAGE sql AS 'SELECT count(*) FROM t'\
                 """);
-        assertThat(db.outcome("SELECT fill(), size()")).isEqualTo("54000");
+        assertThat(db.rows("SELECT fill() IS NULL, size()")).containsExactly("t|1");
     }
 
     @Test
@@ -182,5 +182,11 @@ class RoutineTest {
     void routinesWaitForTheClusterVersion() {
         db.store().setClusterVersion(11);
         assertThat(db.outcome("CREATE FUNCTION f() RETURNS int RETURN 1")).isEqualTo("0A000");
+    }
+
+    @Test
+    void aDeleteInWithFreesItsKeysForTheInsert() {
+        db.execute("WITH d AS (DELETE FROM t) INSERT INTO t VALUES (1, 7)");
+        assertThat(db.rows("TABLE t")).containsExactly("1|7");
     }
 }

@@ -183,4 +183,19 @@ class SharedMemoryTest {
         assertThat(other.outcome("do $$ begin " + "null;".repeat(100_000) + " end $$"))
                 .isEqualTo("53200");
     }
+
+    @Test
+    void onlyAStableFunctionThatNeedsForgottenRowsFails() {
+        holder.execute("create table wide (pad text); create table narrow (n int)");
+        for (int i = 0; i < 8; i++)
+            holder.execute(
+                    "insert into wide select repeat('x', 10000) from generate_series(1, 100)");
+        holder.execute("create function clear() returns void language sql as 'delete from wide'");
+        for (String table : List.of("wide", "narrow"))
+            holder.execute(
+                    "create function %s_size() returns int8 stable return (select count(*) from %s)"
+                            .formatted(table, table));
+        assertThat(holder.outcome("select clear(), wide_size()")).isEqualTo("53200");
+        assertThat(holder.rows("select clear() is null, narrow_size()")).containsExactly("t|0");
+    }
 }

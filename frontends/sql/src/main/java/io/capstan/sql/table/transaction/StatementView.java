@@ -32,14 +32,13 @@ import org.jspecify.annotations.Nullable;
 /// which the statement reads, and shows that value to its readers.
 ///
 /// Its STABLE functions share the view, and may read any table. For them it keeps the values of all
-/// tables, up to a limit.
+/// tables, while memory allows.
 public final class StatementView {
     /// A node of the tree, and the objects around its key and value.
     private static final int ENTRY_BYTES = 128;
 
-    /// With more writes to a table that nobody has read yet, it forgets that table. A STABLE
-    /// function that reads it later fails with 54000.
-    private static final int MAX_UNREAD_KEYS = 10_000;
+    /// A table that nobody has read yet may hold this part of the free memory.
+    private static final int FREE_MEMORY_DIVISOR = 2;
 
     private record Earlier(Bytes key, @Nullable Bytes value) {}
 
@@ -53,9 +52,9 @@ public final class StatementView {
     private boolean isReading;
     private @Nullable KvSnapshot snapshot;
 
-    /// For tables that only STABLE functions may read: the keys written so far, or null if the
-    /// statement calls none.
-    private @Nullable Map<Integer, Integer> unreadKeyCounts;
+    /// For the tables that only STABLE functions may read, and have not so far: the size of their
+    /// earlier values. Null if the statement calls none. One that `earlier` lacks is forgotten.
+    private @Nullable Map<Integer, Long> unreadBytes;
 
     private final Set<Integer> usedTableOids = new TreeSet<>();
 
@@ -85,7 +84,7 @@ public final class StatementView {
     /// The frozen statement calls STABLE functions.
     public void mayReadAnyTable() {
         isReading = true;
-        if (unreadKeyCounts == null) unreadKeyCounts = new TreeMap<>();
+        if (unreadBytes == null) unreadBytes = new TreeMap<>();
     }
 
     /// Statements inside this one are about to see, lock and change rows that are newer.
@@ -108,29 +107,40 @@ public final class StatementView {
     private void keepValuesOf(TableDefinition table) {
         if (sharesView && enclosing != null) enclosing.keepValuesOf(table);
         if (earlier == null) return;
-        if (unreadKeyCounts != null) {
-            if (unreadKeyCounts.getOrDefault(table.oid(), 0) > MAX_UNREAD_KEYS)
+        if (unreadBytes != null) {
+            if (unreadBytes.containsKey(table.oid()) && !earlier.containsKey(table.oid()))
                 throw SqlErrors.of(
-                                SqlState.PROGRAM_LIMIT_EXCEEDED,
-                                "a STABLE function first reads \"%s\" after its statement has written more than %s rows and index entries there",
-                                table.name(),
-                                MAX_UNREAD_KEYS)
+                                SqlState.OUT_OF_MEMORY,
+                                "a STABLE function first reads \"%s\" after its statement has changed more rows there than fit into memory",
+                                table.name())
                         .withHint("Call the function in a statement of its own.");
-            unreadKeyCounts.remove(table.oid());
+            unreadBytes.remove(table.oid());
         }
         earlier.computeIfAbsent(table.oid(), _ -> new TreeMap<>());
     }
 
-    private void countUnreadKeys(TableDefinition table, int count) {
-        if (earlier == null
-                || unreadKeyCounts == null
-                || !table.storage().keyspace().transactional()) return;
-        int oid = table.oid();
-        if (earlier.containsKey(oid) && !unreadKeyCounts.containsKey(oid)) return;
-        int total = Math.min(MAX_UNREAD_KEYS + 1, unreadKeyCounts.getOrDefault(oid, 0) + count);
-        unreadKeyCounts.put(oid, total);
-        if (total > MAX_UNREAD_KEYS) earlier.remove(oid);
-        else earlier.computeIfAbsent(oid, _ -> new TreeMap<>());
+    private void keepUnreadTable(TableDefinition table) {
+        if (earlier != null
+                && unreadBytes != null
+                && table.storage().keyspace().transactional()
+                && !earlier.containsKey(table.oid())
+                && unreadBytes.putIfAbsent(table.oid(), 0L) == null)
+            earlier.put(table.oid(), new TreeMap<>());
+    }
+
+    /// Forgets an unread table instead, if that would hold too much: perhaps nobody will read it.
+    private void charge(int tableOid, long bytes) {
+        StatementMemory owner = Objects.requireNonNull(memory);
+        Long held =
+                unreadBytes == null
+                        ? null
+                        : unreadBytes.computeIfPresent(tableOid, (_, before) -> before + bytes);
+        if (held == null || held <= owner.freeBytes() / FREE_MEMORY_DIVISOR) {
+            owner.adjust(bytes);
+        } else {
+            Objects.requireNonNull(earlier).remove(tableOid);
+            owner.adjust(bytes - held);
+        }
     }
 
     private List<@Nullable Bytes> inSnapshot(
@@ -190,22 +200,20 @@ public final class StatementView {
     public void beforeWrite(
             TableDefinition table, Collection<Bytes> keys, SqlTransaction transaction) {
         if (enclosing != null) enclosing.beforeWrite(table, keys, transaction);
-        countUnreadKeys(table, keys.size());
+        keepUnreadTable(table);
         NavigableMap<Bytes, Earlier> known = earlierIn(table);
         if (known == null) return;
         List<Bytes> missing =
                 keys.stream().filter(key -> !known.containsKey(place(table, key))).toList();
         Iterator<@Nullable Bytes> values =
                 inSnapshot(table, transaction.rows(table), missing).iterator();
+        long bytes = 0;
         for (Bytes key : missing) {
             Bytes value = values.next();
-            Objects.requireNonNull(memory)
-                    .adjust(
-                            (long) ENTRY_BYTES
-                                    + key.length()
-                                    + (value == null ? 0 : value.length()));
+            bytes += (long) ENTRY_BYTES + key.length() + (value == null ? 0 : value.length());
             known.put(place(table, key), new Earlier(key, value));
         }
+        charge(table.oid(), bytes);
     }
 
     /// Whether a statement inside this one has given the key its `current` value.
