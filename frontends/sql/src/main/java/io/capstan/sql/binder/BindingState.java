@@ -19,10 +19,12 @@ import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,6 +33,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -288,12 +292,28 @@ final class BindingState {
     /// Binds the query of a view, whose whole rows follow their relations: they have their column
     /// names, and the columns that were added since. A stored view that this makes invalid, such as
     /// `SELECT to_json(p) FROM pets p GROUP BY id, name`, keeps the rows with which it was created.
+    /// It then also keeps the rules of earlier releases, where the present ones could break it.
     <T> T bindView(Supplier<T> query) {
+        return bindView(query, _ -> true);
+    }
+
+    /// Also keeps the earlier rules if the present ones give a column another type than the catalog
+    /// has.
+    <T> T bindView(View view, Supplier<T> query, Function<T, List<SqlType>> typesOf) {
+        List<TypeKind> stored =
+                view.columns().stream().map(column -> column.type().kind()).toList();
+        return bindView(
+                query,
+                bound -> typesOf.apply(bound).stream().map(SqlType::kind).toList().equals(stored));
+    }
+
+    private <T> T bindView(Supplier<T> query, Predicate<T> fits) {
         int followingBefore = followingFields;
         int depthBefore = depth;
         int tablesBefore = tables;
         try {
-            return query.get();
+            T bound = query.get();
+            if (followingFields == followingBefore || fits.test(bound)) return bound;
         } catch (SqlException e) {
             if (followingFields == followingBefore) {
                 throw e;
@@ -307,7 +327,8 @@ final class BindingState {
         return bound;
     }
 
-    /// Asked where a whole row differs from the columns that the query sees. See [#bindView].
+    /// Asked where a whole row differs from the columns that the query sees, and where earlier
+    /// releases gave another type or accepted more. See [#bindView].
     boolean followsRelation() {
         followingFields += rowsFollowRelations ? 1 : 0;
         return rowsFollowRelations;

@@ -54,17 +54,24 @@ record CompositeBinder(ExpressionBinder binder) {
     }
 
     Expression row(Expr.Row row) {
-        return rowOf(new SelectListBinder(binder).expand(row.fields()), binder.coercions());
+        return rowOf(
+                new SelectListBinder(binder).expand(row.fields()), row.names(), binder.coercions());
     }
 
     static Expression rowOf(List<Operand> fields, Coercions coercions) {
+        return rowOf(fields, List.of(), coercions);
+    }
+
+    private static Expression rowOf(List<Operand> fields, List<String> names, Coercions coercions) {
         List<Expression> values = fields.stream().map(coercions::textIfUnknown).toList();
         return new Composite.NewRow(
                 values,
                 SqlType.record(
                         IntStream.range(0, values.size())
-                                .mapToObj(
-                                        i -> new SqlType.Field("f" + (i + 1), values.get(i).type()))
+                                .mapToObj(i ->
+                                        new SqlType.Field(
+                                                names.isEmpty() ? "f" + (i + 1) : names.get(i),
+                                                values.get(i).type()))
                                 .toList()));
     }
 
@@ -102,6 +109,11 @@ record CompositeBinder(ExpressionBinder binder) {
                 return field.value();
             }
         }
+        // Earlier releases named the depth of SEARCH so.
+        if (name.equals("f1")
+                && !row.type().fields().isEmpty()
+                && row.type().fields().getFirst().name().equals(SearchAndCycle.DEPTH))
+            return fieldsOf(row).getFirst().value();
         Optional<Expression> call =
                 new FunctionBinder(binder).asAttribute(name, access.row(), row.type());
         if (call.isPresent()) return call.get();

@@ -59,10 +59,8 @@ record ConditionalBinder(ExpressionBinder binder) {
 
     Expression bind(Expr.Conditional choice) {
         List<Operand> operands = binder.operands(choice.arguments());
-        if (choice.kind() == Expr.ConditionalKind.NULLIF) {
-            return new Conditional.NullIf(
-                    binder.coercions().operator("=", operands.getFirst(), operands.getLast()));
-        }
+        if (choice.kind() == Expr.ConditionalKind.NULLIF)
+            return nullIf(operands.getFirst(), operands.getLast());
         SqlType type = Coercions.commonType(choice.kind().name(), operands);
         List<Expression> values = binder.coercions().implicit(operands, type);
         if (choice.kind() == Expr.ConditionalKind.COALESCE) {
@@ -75,6 +73,23 @@ record ConditionalBinder(ExpressionBinder binder) {
         }
         return new Conditional.Extreme(
                 choice.kind() == Expr.ConditionalKind.GREATEST, values, type);
+    }
+
+    /// A date or timestamp is cast to be compared with another kind of them, but keeps its type.
+    private Expression nullIf(Operand value, Operand other) {
+        var plain = new Conditional.NullIf(binder.coercions().operator("=", value, other));
+        SqlType type = value.type().base();
+        if (plain.type().is(type)
+                || !(type.is(SqlType.DATE) || type.is(SqlType.TIMESTAMP))
+                || !binder.state().followsRelation()) return plain;
+        var repeated = new RepeatedOperands(binder.state());
+        Operand shared = repeated.share(value);
+        return repeated.around(
+                new Conditional.Case(
+                        List.of(binder.coercions().operator("=", shared, other)),
+                        List.of(new Constant(null, type)),
+                        binder.coercions().implicit(shared, type),
+                        type));
     }
 
     private Expression withoutSets(String construct, Expression bound) {

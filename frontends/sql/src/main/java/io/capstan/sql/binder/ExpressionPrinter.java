@@ -2,6 +2,7 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.binder.PrintedExpression.Shape;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
@@ -85,6 +86,20 @@ final class ExpressionPrinter {
                 .toList();
     }
 
+    /// NULLIF can compare two types. A cast of the second to the first would change its meaning.
+    private List<PrintedExpression> arguments(Expr.Conditional choice) {
+        List<Expr> written = choice.arguments();
+        if (choice.kind() != Expr.ConditionalKind.NULLIF)
+            return written.stream().map(argument -> converted(argument, type(choice))).toList();
+        SqlType second =
+                queries.meaning.values.get(choice) instanceof Conditional.NullIf bound
+                                && type(written.getLast()).category() != 'D'
+                        ? bound.operands().getLast().type()
+                        : type(written.getLast());
+        return List.of(
+                converted(written.getFirst(), type(choice)), converted(written.getLast(), second));
+    }
+
     private String literal(Expr expr, SqlType type) {
         if (!(expr instanceof Expr.StringLiteral(String text, _))) return "NULL::" + typeName(type);
         if (SearchLiterals.serves(type))
@@ -95,7 +110,7 @@ final class ExpressionPrinter {
             return constant(
                     Identifiers.quote(named.schema()) + "." + Identifiers.quote(named.name()),
                     type);
-        // Words like 'today' are read again at each use, and names may need their schema.
+        // Views of earlier releases read 'today' at each use, and names may need their schema.
         if (type.name().startsWith("reg")
                 || (type.category() == 'D' && text.chars().noneMatch(Character::isDigit)))
             return constant(text, type);
@@ -190,13 +205,7 @@ final class ExpressionPrinter {
                             typed(collate.operand(), SqlType.TEXT),
                             " COLLATE " + collation(collate.collation()));
             case Expr.Case choice -> new PrintedExpression(Shape.ENCLOSED, () -> choice(choice));
-            case Expr.Conditional choice ->
-                    enclosed(
-                            choice.kind() + "(",
-                            choice.arguments().stream()
-                                    .map(argument -> converted(argument, type(choice)))
-                                    .toList(),
-                            ")");
+            case Expr.Conditional choice -> enclosed(choice.kind() + "(", arguments(choice), ")");
             case Expr.Grouping grouping ->
                     enclosed("GROUPING(", grouping.keys().stream().map(this::of).toList(), ")");
             case Expr.SessionValue value ->

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.SourceOperator;
+import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -33,6 +34,7 @@ final class FromBinder {
     private final Scope outer;
     private final LockingClauses locking;
     private final List<ScopeTable> tablesSoFar = new ArrayList<>();
+    private boolean separatesColumns;
 
     /// The surroundings of an item.
     ///
@@ -48,6 +50,12 @@ final class FromBinder {
         this.state = state;
         this.outer = outer;
         this.locking = locking;
+    }
+
+    /// Two outputs of a subquery usually share a slot if they are the same column. Grouping sets
+    /// need a slot for each, to clear one and keep the other.
+    void separateColumns() {
+        separatesColumns = true;
     }
 
     Scope scopeOf(VisibleNames visible) {
@@ -102,7 +110,8 @@ final class FromBinder {
             return joined;
         }
         locking.refuseNaming(join.alias().name(), "a join");
-        return named(joined, join.alias(), place);
+        // As in PostgreSQL 15, the whole row of a join is never NULL.
+        return register(joined, join.alias(), null, List.of(), ScopeTable.WholeRow.RECORD);
     }
 
     private BoundFrom tableName(FromItem.Table item, Place place) {
@@ -211,8 +220,14 @@ final class FromBinder {
         BoundFrom rows;
         try {
             rows =
-                    state.typeUses.insideView(
-                            () -> state.bindView(() -> derived(view.query(), scope, alias, place)));
+                    state.typeUses.insideView(() ->
+                            state.bindView(
+                                    view,
+                                    () -> derived(view.query(), scope, alias, place),
+                                    bound ->
+                                            bound.names().columns().stream()
+                                                    .map(NamedValue::type)
+                                                    .toList()));
         } catch (SqlException e) {
             throw e.withoutPosition();
         }
@@ -259,7 +274,34 @@ final class FromBinder {
                         bound.query(),
                         NamedValue.slots(bound.columns()).toSet(),
                         state.dependencies(mark));
-        return new BoundFrom(source, new VisibleNames(List.of(), bound.columns()));
+        var rows = new BoundFrom(source, new VisibleNames(List.of(), bound.columns()));
+        return separatesColumns ? withSeparateColumns(rows, bound.query().isVolatile()) : rows;
+    }
+
+    private BoundFrom withSeparateColumns(BoundFrom rows, boolean isVolatile) {
+        var seen = new BitSet();
+        List<Compute.Output> copies = new ArrayList<>();
+        List<NamedValue> columns = new ArrayList<>(rows.names().columns());
+        for (int i = 0; i < columns.size(); i++) {
+            if (!(columns.get(i).value() instanceof SlotValue value)) continue;
+            if (seen.get(value.slot()) && state.followsRelation()) {
+                SlotValue copy =
+                        state.computedValue(
+                                state.slots.allocate(),
+                                value.type(),
+                                value.name(),
+                                value.position());
+                state.slots.markUsed(value.slot());
+                copies.add(new Compute.Output(value, copy.slot()));
+                columns.set(i, columns.get(i).with(copy));
+            }
+            seen.set(value.slot());
+        }
+        return copies.isEmpty()
+                ? rows
+                : new BoundFrom(
+                        Source.Derived.over(rows.source(), copies, isVolatile),
+                        new VisibleNames(List.of(), columns));
     }
 
     private BoundFrom commonTable(CommonTable common, int position) {
@@ -321,9 +363,16 @@ final class FromBinder {
         rows.names().columns().stream()
                 .limit(alias.columns().size())
                 .forEach(column -> state.noteRowTypeField(column.value()));
-        return rows.names().columns().size() == 1
+        return isScalar(rows.names().columns())
                 ? register(rows, alias, null, List.of(), ScopeTable.WholeRow.SCALAR)
                 : named(rows, alias, place);
+    }
+
+    /// A record with one field is still a record.
+    private boolean isScalar(List<NamedValue> columns) {
+        return columns.size() == 1
+                && !(columns.getFirst().value() instanceof Composite.Field
+                        && state.followsRelation());
     }
 
     private BoundFrom named(BoundFrom rows, FromItem.Alias alias, Place place) {
@@ -368,6 +417,13 @@ final class FromBinder {
                 && source instanceof Source.Derived derived) {
             SlotValue marker = state.newColumn(alias.name(), "*", SqlType.BOOL);
             source = derived.withOutput(new Compute.Output(Constant.TRUE, marker.slot()));
+            presence = marker;
+        } else if (wholeRow == ScopeTable.WholeRow.RECORD_OR_NULL
+                && relation == null
+                && source instanceof Source.Fixed fixed
+                && state.followsRelation()) {
+            SlotValue marker = state.newColumn(alias.name(), "*", SqlType.BOOL);
+            source = fixed.withOutput(new Compute.Output(Constant.TRUE, marker.slot()));
             presence = marker;
         }
         var table = new ScopeTable(alias.name(), relation, columns, rowFields, wholeRow, presence);

@@ -135,6 +135,14 @@ record ScopeTable(
                 : SqlType.rowOf(relation.oid(), fields);
     }
 
+    /// A key that is a record of nulls IS NULL, but a row that contains it is not.
+    private static Expression inRowIfRecord(Expression key) {
+        return key.type().is(SqlType.RECORD)
+                ? new Composite.NewRow(
+                        List.of(key), SqlType.record(List.of(new SqlType.Field("key", key.type()))))
+                : key;
+    }
+
     Expression wholeRowAt(int position) {
         List<Expression> values =
                 rowFields.stream().map(field -> field.at(position).value()).toList();
@@ -146,7 +154,9 @@ record ScopeTable(
                     new Conditional.Case(
                             List.of(
                                     new LogicalExpression.Is(
-                                            presence == null ? row : presence, null, false)),
+                                            presence == null ? row : inRowIfRecord(presence),
+                                            null,
+                                            false)),
                             List.of(new Constant(null, type)),
                             row,
                             type);

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Rewrites a recursive query with SEARCH or CYCLE into one that computes their columns itself, as
 /// section 7.8.2 of PostgreSQL's manual shows.
 final class SearchAndCycle {
+    static final String DEPTH = "*DEPTH*";
+
     private static final int NOWHERE = SqlException.NO_POSITION;
     private static final String SEED = "*TLOCRN*";
 
@@ -192,7 +194,7 @@ final class SearchAndCycle {
                 row(
                         new Expr.Binary(
                                 "+",
-                                new Expr.FieldAccess(previous, "f1", NOWHERE),
+                                new Expr.FieldAccess(previous, DEPTH, NOWHERE),
                                 new Expr.IntegerLiteral(1, NOWHERE),
                                 NOWHERE),
                         keys));
@@ -224,7 +226,14 @@ final class SearchAndCycle {
     }
 
     private void addPath(Expr previous, List<Expr> keys) {
-        var here = new Expr.ArrayConstructor(List.of(new Expr.Row(keys, NOWHERE)), NOWHERE);
+        var here =
+                new Expr.ArrayConstructor(
+                        List.of(
+                                new Expr.Row(
+                                        keys,
+                                        keys.stream().map(ColumnNames::of).toList(),
+                                        NOWHERE)),
+                        NOWHERE);
         firstValues.add(here);
         nextValues.add(new Expr.Binary("||", previous, here, NOWHERE));
     }
@@ -263,7 +272,10 @@ final class SearchAndCycle {
     }
 
     private static Expr row(Expr depth, List<Expr> keys) {
-        return new Expr.Row(Stream.concat(Stream.of(depth), keys.stream()).toList(), NOWHERE);
+        return new Expr.Row(
+                Stream.concat(Stream.of(depth), keys.stream()).toList(),
+                Stream.concat(Stream.of(DEPTH), keys.stream().map(ColumnNames::of)).toList(),
+                NOWHERE);
     }
 
     private static Expr column(String table, String name) {

@@ -51,12 +51,13 @@ final class SelectBinder {
 
     BoundQuery bindSelect() {
         var fromBinder = new FromBinder(state, outer, locking);
+        boolean hasGroupingSets = GroupingSetBinder.isNeededFor(select);
+        if (hasGroupingSets) fromBinder.separateColumns();
         BoundFrom from = fromBinder.bind(SystemTime.without(select.from()));
         var binder =
                 new ExpressionBinder(
                         state, fromBinder.scopeOf(from.names()), Clause.SELECT_LIST, calls);
-        if (GroupingSetBinder.isNeededFor(select))
-            groupingSets = new GroupingSetBinder(binder, select);
+        if (hasGroupingSets) groupingSets = new GroupingSetBinder(binder, select);
         return bindClauses(
                 binder,
                 from,

@@ -140,7 +140,10 @@ public final class StatementBinder {
 
     /// The query of a view. This binder must have the view's namespace.
     public QueryPlan viewQuery(View view) {
-        return state.bindView(() -> query(view.query()));
+        return state.bindView(
+                view,
+                () -> query(view.query()),
+                plan -> plan.columns().stream().map(OutputColumn::type).toList());
     }
 
     /// The rows of INSERT, converted for `targets`, with [RowMarkers#DEFAULT] for DEFAULT. Without

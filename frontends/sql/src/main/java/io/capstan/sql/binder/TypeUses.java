@@ -68,8 +68,12 @@ public final class TypeUses {
             times.add(new Literal(position, text, value, type));
     }
 
-    /// The dates, times and intervals, whose text means what the session's settings say. Those that
-    /// are relative to the present are left out.
+    /// The dates, times and intervals, whose text means what the session's settings say.
+    public List<Literal> times() {
+        return List.copyOf(times);
+    }
+
+    /// Without those that are relative to the present, which views of earlier releases can have.
     public List<Literal> fixedTimes() {
         return times.stream()
                 .filter(time -> !time.text.matches("(?is).*(now|today|tomorrow|yesterday).*"))

@@ -58,11 +58,15 @@ import org.jspecify.annotations.Nullable;
 /// Keeps stored SQL in step with the types that it names. Views, defaults, checks and indexes are
 /// stored as text, so a new name for a type, its schema or an enum's label changes their text.
 /// Binding the text in the old catalog shows where.
-record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
+record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText) {
+    TypeMentions(SchemaEdit edit, CatalogNamespace before) {
+        this(edit, before, false);
+    }
+
     /// The query of a new view, in which every user's type has its schema, and every date and time
     /// a spelling that all sessions read alike.
     static String qualified(SchemaEdit edit, String query) {
-        var mentions = new TypeMentions(edit, edit.context().names());
+        var mentions = new TypeMentions(edit, edit.context().names(), true);
         return mentions.rewritten(
                 query,
                 mentions.before(),
@@ -322,10 +326,11 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
             return sql; // A definition that is broken already must not block the statement.
         }
         TypeUses uses = binder.typeUses();
+        List<TypeUses.Literal> times = isNewText ? uses.times() : uses.fixedTimes();
         if (uses.names().isEmpty()
                 && uses.collations().isEmpty()
                 && uses.literals().isEmpty()
-                && uses.fixedTimes().isEmpty()
+                && times.isEmpty()
                 && uses.rows().isEmpty()) return sql;
         CatalogTypes types = edit.catalog().types();
         // The binder may also have read other texts, such as policies, with positions of their own.
@@ -358,7 +363,7 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before) {
                             TextFormat.format(literal.type(), literal.value(), TypeContext.UTC)))
                 text.replaceName(literal.position(), Identifiers.quoteLiteral(spelling));
         }
-        for (TypeUses.Literal time : uses.fixedTimes()) {
+        for (TypeUses.Literal time : times) {
             if (text.hasAt(time.position(), time.text()))
                 text.replaceName(
                         time.position(),

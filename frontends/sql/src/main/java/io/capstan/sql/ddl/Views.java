@@ -56,7 +56,7 @@ record Views(SchemaEdit edit) {
                         NewColumns.ofView(query, create.columns(), edit.allowsNewFormats()),
                         binder.typeUses().names().isEmpty()
                                         && binder.typeUses().collations().isEmpty()
-                                        && binder.typeUses().fixedTimes().isEmpty()
+                                        && binder.typeUses().times().isEmpty()
                                 ? create.queryText()
                                 : TypeMentions.qualified(edit, create.queryText()),
                         dependencies);

@@ -63,6 +63,26 @@ public sealed interface Source {
             this(query, slots, dependencies, false);
         }
 
+        /// The rows of `from`, with further values.
+        public static Derived over(Source from, List<Compute.Output> outputs, boolean isVolatile) {
+            var written = (BitSet) from.slots().clone();
+            outputs.forEach(output -> written.set(output.slot()));
+            var query =
+                    new LogicalQuery(
+                            from,
+                            List.of(),
+                            null,
+                            List.of(),
+                            List.of(),
+                            outputs,
+                            List.of(),
+                            null,
+                            List.of(),
+                            null,
+                            isVolatile);
+            return new Derived(query, written, from.dependencies());
+        }
+
         /// No condition that could leak a row moves into the query.
         public Derived asBarrier() {
             return new Derived(query, slots, dependencies, true);
@@ -77,7 +97,13 @@ public sealed interface Source {
 
     /// Something that can be read in only one way, such as VALUES, a function or a UNION.
     record Fixed(Operator operator, double rows, BitSet slots, BitSet dependencies)
-            implements Source {}
+            implements Source {
+        public Fixed withOutput(Compute.Output output) {
+            var written = (BitSet) slots.clone();
+            written.set(output.slot());
+            return new Fixed(new Compute(operator, List.of(output)), rows, written, dependencies);
+        }
+    }
 
     /// A join. RIGHT JOIN is LEFT with the sides exchanged.
     record Join(

@@ -52,7 +52,8 @@ record SettingCommands(SessionContext context) {
                 .map(setting ->
                         new SystemSession.Setting(
                                 setting.sqlName(),
-                                context.settings().get(setting),
+                                setting.withoutUnit(context.settings().get(setting)),
+                                setting.unit().orElse(null),
                                 setting.description()))
                 .toList();
     }
@@ -61,9 +62,14 @@ record SettingCommands(SessionContext context) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         if (name != null) rows.add(new Object[] {context.settings().get(name)});
         else
-            all().forEach(setting ->
-                    rows.add(
-                            new Object[] {setting.name(), setting.value(), setting.description()}));
+            Setting.all()
+                    .forEach(setting ->
+                            rows.add(
+                                    new Object[] {
+                                        setting.sqlName(),
+                                        context.settings().get(setting),
+                                        setting.description()
+                                    }));
         return rows;
     }
 }

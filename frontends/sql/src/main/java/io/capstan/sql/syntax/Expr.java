@@ -110,8 +110,12 @@ public sealed interface Expr {
     /// `ARRAY[elements]`.
     record ArrayConstructor(List<Expr> elements, int position) implements Expr {}
 
-    /// `ROW(fields)` or `(a, b)`.
-    record Row(List<Expr> fields, int position) implements Expr {}
+    /// `ROW(fields)` or `(a, b)`. Only the rows that SEARCH and CYCLE add have `names`.
+    record Row(List<Expr> fields, List<String> names, int position) implements Expr {
+        public Row(List<Expr> fields, int position) {
+            this(fields, List.of(), position);
+        }
+    }
 
     /// `operand::type` or `CAST(operand AS type)`.
     record Cast(Expr operand, TypeName type, int position) implements Expr {}

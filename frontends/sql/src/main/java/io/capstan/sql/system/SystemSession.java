@@ -23,11 +23,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What the system tables and functions need to know of the session that uses them.
 public interface SystemSession extends TypeContext {
-    /// A row of `pg_settings`.
-    record Setting(String name, String value, String description) {}
+    /// A row of `pg_settings`. With a unit, the value is a plain number.
+    record Setting(String name, String value, @Nullable String unit, String description) {}
 
     /// What ALTER DATABASE or ALTER ROLE has stored, as `name=value`. An empty name stands for all.
     record StoredSetting(String database, String role, String assignment) {}

@@ -83,6 +83,14 @@ public record RowLocations(StoredTable table) {
         return location.equals(tid) || withVersion(location, row).equals(tid);
     }
 
+    /// Like [#keyOf], for a value that a user gave. Throws if only PostgreSQL or another session
+    /// could find its row.
+    Bytes keyToLookUp(Bytes ctid) {
+        if (Tids.isPlace(ctid) && table.hasVersionedTids() && !hasIntegerKey())
+            throw Tids.noSuchPlace();
+        return keyOf(Tids.requireKnown(ctid));
+    }
+
     /// Empty if no row can have this `ctid`.
     public Bytes keyOf(Bytes ctid) {
         Bytes tid = Tids.location(ctid);

@@ -183,7 +183,7 @@ record StoredTableReader(
 
     private List<@Nullable Object @Nullable []> lookUpTids(List<Object[]> tids) {
         var locations = new RowLocations(table);
-        List<Bytes> keys = tids.stream().map(tid -> locations.keyOf((Bytes) tid[0])).toList();
+        List<Bytes> keys = tids.stream().map(tid -> locations.keyToLookUp((Bytes) tid[0])).toList();
         List<@Nullable Object @Nullable []> rows =
                 decode(keys, readPossible(keys, this::fetch), table.allColumns());
         for (int i = 0; i < rows.size(); i++) {

@@ -8,10 +8,15 @@ import io.capstan.sql.type.time.IntervalStyle;
 /// The settings that say how values look as text.
 ///
 /// @param extraFloatDigits above 0, floats have the fewest digits that identify them
+/// @param currency what `L` prints in a template
 public record TextStyle(
-        DateStyle dates, IntervalStyle intervals, boolean escapesBytes, int extraFloatDigits) {
+        DateStyle dates,
+        IntervalStyle intervals,
+        boolean escapesBytes,
+        int extraFloatDigits,
+        char currency) {
     public static final TextStyle DEFAULT =
-            new TextStyle(DateStyle.DEFAULT, IntervalStyle.POSTGRES, false, 1);
+            new TextStyle(DateStyle.DEFAULT, IntervalStyle.POSTGRES, false, 1, ' ');
 
     String format(Number value) {
         if (extraFloatDigits > 0) return Floats.format(value);

@@ -3,6 +3,7 @@ package io.capstan.sql.type;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.error.SqlException;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.regex.Matcher;
@@ -13,13 +14,19 @@ import java.util.regex.Pattern;
 ///
 /// Values compare as they are, so two rows never have equal ones. Only the text of a key is a
 /// number: its hash, with the highest bit set. A session that has printed it [remembers][Printed]
-/// the key, and so can read the text again. To any other session it is a number that no row has.
+/// the key, and so can read the text again. Any other session fails when it looks for that row.
 public final class Tids {
     /// The numbers from here on stand for keys.
     private static final long FIRST_OF_KEYS = 1L << 47;
 
     /// The numbers from here on have a small integer key as their block, and a version as offset.
     private static final long FIRST_OF_VERSIONS = 1L << 46;
+
+    /// Programs write a number in the last two blocks to mean the end of a table.
+    private static final long FIRST_OF_END = 0xfffffffeL << 16;
+
+    /// The most rows in one of PostgreSQL's blocks.
+    private static final int MAX_BLOCK_ROWS = 291;
 
     private static final int NUMBER = 0;
     private static final int KEY = 1;
@@ -32,7 +39,7 @@ public final class Tids {
 
     /// The keys whose text a session has given out.
     public static final class Printed {
-        /// Beyond this, the oldest are forgotten, and their texts find no row.
+        /// Beyond this, the oldest are forgotten, and a search for their texts fails.
         private static final long MAX_BYTES = 4 << 20;
 
         private static final int ENTRY_BYTES = 96;
@@ -93,6 +100,55 @@ public final class Tids {
 
     public static Bytes key(Bytes tid) {
         return tid.slice(1, tid.length());
+    }
+
+    /// Throws for the text of a key that the session does not remember, which would find no row.
+    public static Bytes requireKnown(Bytes tid) {
+        if (isNumber(tid) && number(tid) >= FIRST_OF_KEYS && number(tid) < FIRST_OF_END)
+            throw refusal("a ctid that this session has not printed recently");
+        return tid;
+    }
+
+    /// Whether it is the place of a row in PostgreSQL's files, and not what a row with a version
+    /// has.
+    public static boolean isPlace(Bytes tid) {
+        return isBound(tid) && (number(tid) & MAX_OFFSET) != 0;
+    }
+
+    public static SqlException noSuchPlace() {
+        return refusal("finding a row by its place in a block");
+    }
+
+    private static SqlException refusal(String what) {
+        return SqlException.unsupported(what)
+                .withHint("Select the ctid in this session, or use the primary key.");
+    }
+
+    public static boolean areEqual(Bytes a, Bytes b) {
+        return isNumber(a) == isNumber(b) ? a.equals(b) : requireKnown(a).equals(requireKnown(b));
+    }
+
+    /// Programs divide a table into ranges of blocks. To these, all rows with versions lie in block
+    /// 0, so that the ranges have each row once, however many blocks the program expects.
+    public static boolean isBefore(Bytes a, Bytes b) {
+        if (hasVersion(a) && isBound(b)) return areRowsBefore(number(b));
+        if (hasVersion(b) && isBound(a)) return !areRowsBefore(number(a) + 1);
+        if (isNumber(a) == isNumber(b)) return a.compareTo(b) < 0;
+        boolean isEnd = number(requireKnown(isNumber(a) ? a : b)) >= FIRST_OF_END;
+        return isNumber(a) != isEnd;
+    }
+
+    private static boolean hasVersion(Bytes tid) {
+        return !location(tid).equals(tid);
+    }
+
+    private static boolean isBound(Bytes tid) {
+        return isNumber(tid) && fits(number(tid));
+    }
+
+    private static boolean areRowsBefore(long bound) {
+        if (bound > 1 && bound <= MAX_BLOCK_ROWS) throw noSuchPlace();
+        return bound > 1;
     }
 
     static String format(Bytes tid, TypeContext context) {

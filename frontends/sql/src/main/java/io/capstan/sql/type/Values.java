@@ -61,7 +61,8 @@ public final class Values {
     public static Object hashKey(SqlType type, @Nullable Object value) {
         if (value == null) return NullKey.INSTANCE;
         return switch (type.representation()) {
-            case LONG, BOOLEAN, STRING, BYTES, UUID -> value;
+            case LONG, BOOLEAN, STRING, UUID -> value;
+            case BYTES -> type.kind() == TypeKind.TID ? Tids.requireKnown((Bytes) value) : value;
             case DECIMAL ->
                     value instanceof BigDecimal finite ? finite.stripTrailingZeros() : value;
             case FLOAT, DOUBLE -> withoutNegativeZero(value);

@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Temporary tables, deferrable keys and partitions beside a second session.
@@ -53,6 +54,24 @@ final class TableKindsTest {
 
         assertThat(waiting.join() + " " + first.rows("table p"))
                 .isIn("40001 [2|0]", "UPDATE 1 [2|1]");
+    }
+
+    @Test
+    void aCtidThatOnlyAnotherSessionKnowsIsRefused() {
+        first.execute("create table t (a int); insert into t values (1)");
+        String tid = "'" + first.rows("select ctid from t").getFirst() + "'::tid";
+
+        for (String condition :
+                List.of(
+                        "ctid = ?",
+                        "ctid <> ?",
+                        "ctid >= ?",
+                        "ctid not in (?, ?)",
+                        "ctid in (select ?)"))
+            assertThat(second.outcome("delete from t where " + condition.replace("?", tid)))
+                    .as(condition)
+                    .isEqualTo("0A000");
+        assertThat(first.outcome("delete from t where ctid = " + tid)).isEqualTo("DELETE 1");
     }
 
     @Test

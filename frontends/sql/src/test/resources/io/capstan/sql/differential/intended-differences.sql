@@ -22,7 +22,6 @@ SELECT 'infinity'::timestamp::time -- 22008
 SELECT make_interval(0, 0, 0, 0, 0, 0, 1e15) -- 22008
 
 -- A date is cast before it is compared with a timestamp.
-SELECT nullif(date '2020-01-01', timestamp '2021-01-01') -- [[2020-01-01 00:00:00]]
 SELECT date '5000000-01-01' > timestamp '2021-01-01' -- 22008
 
 -- Capstan accepts a little more, and gives this error a position.
@@ -47,10 +46,15 @@ CREATE TABLE v (id int PRIMARY KEY); TABLE v_pkey -- 42P01
 -- Each change of type rewrites the table by itself, so the second could not see the original row.
 CREATE TABLE w (a int, b int); ALTER TABLE w ALTER a TYPE int8 USING b, ALTER b TYPE int8 USING a -- 0A000
 
--- On the outer side of a join, a row of only NULLs from a function or materialized query counts as no row.
-WITH b AS MATERIALIZED (SELECT NULL::int) SELECT count(b) FROM (SELECT) a LEFT JOIN b ON true -- [[0]]
+-- Rows have no places in blocks.
+CREATE TABLE p AS SELECT 1 a; DELETE FROM p WHERE ctid = '(0,1)' -- 0A000
+CREATE TABLE q AS SELECT 1 a; DELETE FROM q WHERE ctid > '(0,1)' -- 0A000
+
+-- Stored indexes hold these results.
+SELECT 'Ä' COLLATE "C" ILIKE 'ä', 'ä' COLLATE "C" ~ '\w', lower('Ä'::name) -- [[t, t, ä]]
 
 -- Earlier releases accepted these.
 SELECT trunc('1.5') -- [[1]]
 SELECT '{"a": 1}' ?| '{a}' -- [[t]]
 SELECT (a[1])[2] FROM (SELECT '{{1,2}}'::int[] a) s -- [[2]]
+WITH RECURSIVE r (n) AS (SELECT 1 UNION SELECT n FROM r WHERE false) SEARCH BREADTH FIRST BY n SET o SELECT (o).f1 FROM r -- [[0]]

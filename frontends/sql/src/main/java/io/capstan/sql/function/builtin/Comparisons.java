@@ -1,8 +1,10 @@
 package io.capstan.sql.function.builtin;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.Texts;
+import io.capstan.sql.type.Tids;
 import io.capstan.sql.type.Values;
 import io.capstan.sql.type.number.Numerics;
 import java.util.List;
@@ -87,7 +89,18 @@ final class Comparisons {
             case "text" ->
                     (FunctionBody.Binary)
                             (a, b) -> isAmong(accepted, Texts.compare((String) a, (String) b));
+            case "tid" -> a -> holdsForTids(accepted, a.bytes(0), a.bytes(1));
             default -> a -> isAmong(accepted, Values.compare(a.type(0), a.value(0), a.value(1)));
+        };
+    }
+
+    private static boolean holdsForTids(int accepted, Bytes a, Bytes b) {
+        return switch (accepted) {
+            case LESS -> Tids.isBefore(a, b);
+            case GREATER -> Tids.isBefore(b, a);
+            case LESS | EQUAL -> !Tids.isBefore(b, a);
+            case GREATER | EQUAL -> !Tids.isBefore(a, b);
+            default -> Tids.areEqual(a, b) == (accepted == EQUAL);
         };
     }
 

@@ -51,7 +51,7 @@ final class NumberPrinter {
         blank = fillMode ? "" : " ";
     }
 
-    String print() {
+    String print(char currency) {
         if (template.has("EEEE")) return scientific();
         if (template.has("RN")) digits = roman();
         else layOut();
@@ -60,7 +60,7 @@ final class NumberPrinter {
                 case "" -> out.append(part.text());
                 case "9", "0", ".", "D" -> printPlace(part.field().equals("0"));
                 case ",", "G" -> out.append(afterDigit ? "," : blank);
-                case "L" -> out.append(' ');
+                case "L" -> out.append(currency);
                 case "MI" -> out.append(negative ? "-" : blank);
                 case "PL" -> out.append(negative ? blank : "+");
                 case "SG" -> out.append(sign());

@@ -15,11 +15,15 @@ public final class TemplateFunctions {
         stable.forTypes("int4", "int8", "numeric")
                 .scalar(
                         "to_char(T, text) text",
-                        a -> new NumberPrinter(a.text(1), a.number(0), false).print());
+                        a ->
+                                new NumberPrinter(a.text(1), a.number(0), false)
+                                        .print(a.context().style().currency()));
         stable.forTypes("float4", "float8")
                 .scalar(
                         "to_char(T, text) text",
-                        a -> new NumberPrinter(a.text(1), a.number(0), true).print());
+                        a ->
+                                new NumberPrinter(a.text(1), a.number(0), true)
+                                        .print(a.context().style().currency()));
         stable.scalar(
                 "to_number(text, text) numeric",
                 a -> new NumberReader(a.text(0), a.text(1)).read());

@@ -93,7 +93,7 @@ record Amount(Unit unit, boolean whole, double min, double max) implements Setti
                 print(max));
     }
 
-    private String print(double amount) {
+    String print(double amount) {
         if (whole) return Long.toString((long) amount);
         BigDecimal rounded = new BigDecimal(amount).round(PRINTED_DIGITS).stripTrailingZeros();
         int exponent = rounded.precision() - rounded.scale() - 1;

@@ -71,7 +71,10 @@ public record ParsedSettings(
                 IntervalStyle.valueOf(
                         values.apply(Setting.INTERVAL_STYLE).toUpperCase(Locale.ROOT)),
                 values.apply(Setting.BYTEA_OUTPUT).equals("escape"),
-                Integer.parseInt(values.apply(Setting.EXTRA_FLOAT_DIGITS)));
+                Integer.parseInt(values.apply(Setting.EXTRA_FLOAT_DIGITS)),
+                values.apply(Setting.LC_MONETARY).toLowerCase(Locale.ROOT).startsWith("en_us")
+                        ? '$'
+                        : ' ');
     }
 
     private static long logMinDuration(String value) {

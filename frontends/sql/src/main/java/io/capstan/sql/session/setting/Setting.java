@@ -256,6 +256,10 @@ public enum Setting implements SettingDefinition {
         return description;
     }
 
+    SettingType type() {
+        return type;
+    }
+
     boolean isReadOnly() {
         return type.equals(READ_ONLY);
     }

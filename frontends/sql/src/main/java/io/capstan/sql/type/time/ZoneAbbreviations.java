@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.zone.ZoneRules;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -106,6 +107,19 @@ public final class ZoneAbbreviations {
                     "ACDT ACST ADT-3 AEDT AEST AKDT AKST AST-4 AWST BST1 CAT CDT CEST CET CST ChST EAT EDT EEST EET EST GMT HDT"
                             + " HKT HST IDT IST JST KST MDT MSD MSK MST NDT NST NZDT NZST PDT PKT PST SAST SST-11 UTC WAT WEST WET WIB WIT WITA");
 
+    /// Standard and summer time, for each hour east of Greenwich.
+    private static final List<String> EUROPE = words("WET WEST CET CEST EET EEST MSK MSD");
+
+    /// The same for each hour west, from the fourth on.
+    private static final List<String> NORTH_AMERICA =
+            words("AST ADT EST EDT CST CDT MST MDT PST PDT");
+
+    /// The JDK gives these also for the summer times that their zones once had.
+    private static final List<String> WITHOUT_SUMMER_NAME = words("MSK KST");
+
+    /// Later than every change of a standard time that the JDK knows.
+    private static final Instant AFTER_ALL_CHANGES = Instant.parse("2200-01-01T00:00:00Z");
+
     private ZoneAbbreviations() {}
 
     public static List<String> names() {
@@ -127,9 +141,49 @@ public final class ZoneAbbreviations {
                 && zone.getRules().previousTransition(moment.plusSeconds(1)) == null
                 && seconds % 900 != 0) return "LMT";
         String name = DateTimeFormatter.ofPattern("zzz", Locale.US).format(moment.atZone(zone));
+        // The zone database has no name for Sri Lanka's time, and the JDK's would be read as
+        // Israel's.
+        if (!fits(name, moment, zone.getRules()) || zone.getId().equals("Asia/Colombo"))
+            name = formerName(name, moment, zone);
         return PRINTED.contains(name) || PRINTED.contains(name + seconds / 3600)
                 ? name
                 : DateTimeText.offset(seconds, false).replace(":", "");
+    }
+
+    /// The JDK knows only a zone's present names. With another offset, they would be read as
+    /// another time.
+    private static boolean fits(String name, Instant moment, ZoneRules rules) {
+        if (rules.getStandardOffset(moment).equals(rules.getStandardOffset(AFTER_ALL_CHANGES))
+                && hasUsualSummerTime(moment, rules)
+                && !(rules.isDaylightSavings(moment) && WITHOUT_SUMMER_NAME.contains(name)))
+            return true;
+        return find(name)
+                .filter(named ->
+                        named.getRules().getStandardOffset(moment).equals(rules.getOffset(moment)))
+                .isPresent();
+    }
+
+    private static boolean hasUsualSummerTime(Instant moment, ZoneRules rules) {
+        return !rules.isDaylightSavings(moment)
+                || rules.getDaylightSavings(moment).toMinutes() == 60;
+    }
+
+    /// Empty if it is unknown.
+    private static String formerName(String present, Instant moment, ZoneId zone) {
+        ZoneRules rules = zone.getRules();
+        int seconds = rules.getStandardOffset(moment).getTotalSeconds();
+        if (seconds % 3600 != 0 || !hasUsualSummerTime(moment, rules)) return "";
+        boolean isAmerican = NORTH_AMERICA.contains(present);
+        if (!isAmerican && !EUROPE.contains(present) && !zone.getId().startsWith("Europe/"))
+            return "";
+        List<String> names = isAmerican ? NORTH_AMERICA : EUROPE;
+        int index =
+                2 * (isAmerican ? -seconds / 3600 - 4 : seconds / 3600)
+                        + (rules.isDaylightSavings(moment) ? 1 : 0);
+        if (index < 0 || index >= names.size()) return "";
+        return names.get(index).equals("MSK") && !fits("MSK", moment, rules)
+                ? ""
+                : names.get(index);
     }
 
     private static List<String> words(String text) {
