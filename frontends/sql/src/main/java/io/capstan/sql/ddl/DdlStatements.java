@@ -3,8 +3,12 @@ package io.capstan.sql.ddl;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
+import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.syntax.TypeDdl;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.OptionalLong;
@@ -49,20 +53,36 @@ public final class DdlStatements {
     public static String run(
             Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         SqlTransaction transaction = context.transaction();
-        boolean onlyRelations =
-                concernsRelations(statement)
+        boolean admitsOthers =
+                admitsOthers(statement)
                         && isTransactional(statement, transaction.database().store().protocols());
         return transaction.runSchemaStatement(
-                onlyRelations,
+                admitsOthers,
                 () ->
                         new TemporaryEdits(statement, context, access, notices)
                                 .run(edit -> transaction.runEdits(() -> apply(statement, edit))));
     }
 
-    private static boolean concernsRelations(Ddl statement) {
+    /// The others can reach any number of tables, so a queue spares them deadlocks.
+    private static boolean admitsOthers(Ddl statement) {
         return switch (statement) {
-            case Ddl.CreateSchema _, Ddl.CreateDatabase _ -> false;
-            case Ddl.Open open -> open instanceof MaterializedViewDdl;
+            case Ddl.CreateSchema _ -> true;
+            case Ddl.CreateDatabase _ -> false;
+            case ObjectDdl.DropObjects drop ->
+                    drop.names().getFirst().kind().naming() == SchemaObjectKind.Naming.ON_RELATION;
+            case TypeDdl.CreateEnum _,
+                    TypeDdl.CreateDomain _,
+                    TypeDdl.CreateComposite _,
+                    TypeDdl.AddLabel _,
+                    ObjectDdl.CreateExtension _,
+                    ObjectDdl.CommentOnObject _,
+                    ObjectDdl.MoveRelation _,
+                    AccessDdl.ChangePrivileges _ ->
+                    true;
+            case Ddl.Open open ->
+                    !(open instanceof ObjectDdl
+                            || open instanceof TypeDdl
+                            || open instanceof AccessDdl);
             case Ddl.Drop drop -> isRelation(drop.kind());
             case Ddl.Rename rename -> isRelation(rename.kind());
             case Ddl.Comment comment -> isRelation(comment.kind());

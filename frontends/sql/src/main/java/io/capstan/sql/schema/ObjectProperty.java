@@ -35,7 +35,7 @@ public enum ObjectProperty {
         column = FIRST_COLUMN + number;
     }
 
-    static boolean isStoredIn(ObjectComment entry) {
+    public static boolean isStoredIn(ObjectComment entry) {
         return entry.column() >= FIRST_COLUMN;
     }
 

@@ -125,10 +125,10 @@ class ActivityTest {
     @Test
     void anOpenSchemaChangeBlocksTheNextOne() {
         a.execute("begin; create table u (id int)");
-        CompletableFuture<String> create = b.blockedOutcome("create schema v");
+        CompletableFuture<String> create = b.blockedOutcome("drop schema public cascade");
         assertThat(of(3, "wait_event, pg_blocking_pids(pid)")).isEqualTo("object|{2}");
         a.execute("commit");
-        assertThat(create.join()).isEqualTo("CREATE SCHEMA");
+        assertThat(create.join()).isEqualTo("DROP SCHEMA");
     }
 
     @Test

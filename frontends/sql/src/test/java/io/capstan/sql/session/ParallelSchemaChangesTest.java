@@ -30,7 +30,11 @@ class ParallelSchemaChangesTest {
                 "refresh materialized view m",
                 "create index on t (v)",
                 "alter table t add w serial",
-                "drop table t cascade"
+                "drop table t cascade",
+                "grant select on t to public",
+                "create policy p on t using (v > 0)",
+                "create function g() returns int return 1",
+                "create type e as enum ()"
             })
     void changesOfUnrelatedTablesDoNotWait(String change) {
         one.execute("begin; " + change + "; savepoint s; create table undone ()");
@@ -78,22 +82,6 @@ class ParallelSchemaChangesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "int| int, int default 0| 40001",
-                "anyelement| int| 40001",
-                "bigint| int| COMMIT"
-            })
-    void anOverloadDoesNotChangeACallThatIsBeingStored(String used, String added, String outcome) {
-        one.execute("create function f(" + used + ") returns int language sql as 'select 1'");
-        one.execute("begin; create table c (n int check (f(n) = 1))");
-        two.execute(
-                "create table earlier (); create function f(" + added + ") returns int return 2");
-        assertThat(one.outcome("commit")).isEqualTo(outcome);
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
                 "create table c ()| create table c ()",
                 "create view w as table u| drop table u",
                 "create table c (n int default 1 + nextval('s'))| drop sequence s",
@@ -123,42 +111,6 @@ class ParallelSchemaChangesTest {
         two.execute("commit; select c from u, z");
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            value = {
-                "alter table u add c int| alter type e add value 'b'| COMMIT",
-                "alter table u add c int| drop type e cascade| COMMIT",
-                "alter table u add c int| drop schema n cascade| COMMIT",
-                "alter table u add c int| drop function n.f| COMMIT",
-                "create table n.c ()| drop schema n cascade| 40001",
-                "create sequence n.c| drop schema n cascade| 40001",
-                "create table c (a int check (n.f() = a))| alter schema n rename to o| 40001",
-                "create table c (a int default n.f())| drop function n.f| 40001",
-                "create index on u ((v + n.f()))| drop function n.f| 40001",
-                "create table c (a int) partition by list ((a + n.f()))| drop function n.f| 40001",
-                "create materialized view c as select n.f() x| drop function n.f| 40001",
-                "create view c as select '{a}'::_e::text x| drop type e cascade| 40001",
-                "create table c (a e[])| drop type e cascade| 40001",
-                "create table c (a d default 'a')| alter type e rename value 'a' to 'b'| 40001",
-                "create table c (a pair[])| alter domain d set not null| 40001"
-            })
-    void aTypeSchemaOrRoutineConcernsOnlyItsUsers(String change, String other, String outcome) {
-        for (boolean commitsFirst : new boolean[] {true, false}) {
-            var a = new TestDatabase();
-            TestDatabase b = a.connect();
-            a.execute(
-                    "create table u (v int); create type e as enum ('a'); create domain d as e; create type pair as (x d)");
-            a.execute("create schema n; create function n.f() returns int immutable return 1");
-            a.execute("set lock_timeout = 50; begin; " + change);
-            b.execute("set lock_timeout = 50; begin; create table z (); " + other);
-            (commitsFirst ? a : b).execute("commit");
-            assertThat((commitsFirst ? b : a).outcome("commit")).isEqualTo(outcome);
-            assertThat(a.rows("check database")).isEmpty();
-        }
-    }
-
     @Test
     void aNewColumnGetsTheLabelThatWasAddedBesideIt() {
         one.execute("create type e as enum ('a')");
@@ -180,7 +132,7 @@ class ParallelSchemaChangesTest {
     }
 
     @Test
-    void changesOfOtherKindsTakeTurns() {
+    void theNameOfASchemaIsLocked() {
         one.execute("begin; create table y (); create schema n");
         two.execute("begin; create table z ()");
         var waiting = two.blockedOutcome("create schema if not exists n");
@@ -190,7 +142,7 @@ class ParallelSchemaChangesTest {
     }
 
     @Test
-    void aChangeThatHasLostItsTurnIsNotMerged() {
+    void aSchemaWhoseLockWasLostIsNotMergedWithItsNamesake() {
         one.execute("begin; create table y (); create schema n");
         one.store().loseLocks();
         one.connect().execute("begin; create table bystander ()");

@@ -2,24 +2,13 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
-import io.capstan.sql.schema.EnumDefinition;
-import io.capstan.sql.schema.ExtensionType;
-import io.capstan.sql.schema.ForeignKey;
-import io.capstan.sql.schema.ObjectComment;
-import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
-import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
-import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
-import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,22 +23,10 @@ final class CatalogEdits {
     private final SqlCatalog after;
     private final Set<Integer> changedOids = new TreeSet<>();
 
-    /// The changed entries with their parts, and the objects that they belong to.
-    private final Set<Integer> touchedOids = new TreeSet<>();
-
-    /// The entries that may have lost something that others can refer to.
-    private final Set<Integer> alteredOids = new TreeSet<>();
-
     /// Only new references count: whoever alters an object sees the others.
     private final Set<Integer> referencedOids = new TreeSet<>();
 
     private final Set<Integer> regroupedOids = new TreeSet<>();
-    private final Set<String> names = new TreeSet<>();
-
-    /// The schemas, types and routines whose names may now mean something else in an expression.
-    private final List<CatalogEntry> redefined = new ArrayList<>();
-
-    private boolean concernsAll;
 
     CatalogEdits(SqlCatalog before, SqlCatalog after) {
         this.before = before;
@@ -62,9 +39,12 @@ final class CatalogEdits {
         }
     }
 
-    /// The new names, and those of changed sequences, which have no table lock.
-    Set<String> names() {
-        return names;
+    Set<Integer> changedOids() {
+        return changedOids;
+    }
+
+    CatalogClaims claims() {
+        return new CatalogClaims(before, after, this);
     }
 
     Set<Integer> referencedOids() {
@@ -78,18 +58,7 @@ final class CatalogEdits {
 
     boolean conflictsWith(CatalogEdits other) {
         if (changedOids.isEmpty() || other.changedOids.isEmpty()) return false;
-        return concernsAll
-                || other.concernsAll
-                || !Collections.disjoint(touchedOids, other.touchedOids)
-                || !Collections.disjoint(names, other.names)
-                || !Collections.disjoint(alteredOids, other.referencedOids)
-                || !Collections.disjoint(referencedOids, other.alteredOids)
-                || mayUse(other.redefined)
-                || other.mayUse(redefined);
-    }
-
-    private boolean mayUse(List<CatalogEntry> used) {
-        return !used.isEmpty() && !Collections.disjoint(changedOids, PossibleUsers.of(used, after));
+        return claims().conflictWith(other.claims());
     }
 
     /// The same edits of a later catalog. Throws if they conflict with those that have led to it.
@@ -103,67 +72,16 @@ final class CatalogEdits {
 
     private void add(int oid, @Nullable CatalogEntry old, @Nullable CatalogEntry now) {
         changedOids.add(oid);
-        touch(old);
-        touch(now);
-        names.addAll(without(namesOf(now), namesOf(old)));
-        if (old instanceof SequenceDefinition) names.addAll(namesOf(old));
+
         referencedOids.addAll(without(referencesOf(now, after), referencesOf(old, before)));
         if (!Objects.equals(placeOf(old), placeOf(now))) {
             regroup(old);
             regroup(now);
         }
-        if (now instanceof TableDefinition table)
-            for (ForeignKey key : table.foreignKeys())
-                if (!(old instanceof TableDefinition earlier
-                        && earlier.foreignKeys().contains(key))) touchedOids.add(key.parentOid());
+
         // A changed query may use further columns of the same relations.
         if (!before.storedQuery(oid).equals(after.storedQuery(oid)) || now instanceof SchemaObject)
             referencedOids.addAll(referencesOf(now, after));
-        if (old == null && now instanceof RoutineDefinition added && mayTakeCalls(added))
-            redefined.add(added);
-        if (old == null || onlyAddsLabels(old, now)) return;
-        if (!(old instanceof RelationDefinition relation)
-                || SchemaLocks.modeFor(relation, after) == TableLockMode.ACCESS_EXCLUSIVE)
-            alteredOids.add(oid);
-        boolean losesName = old instanceof SchemaObject && !namesOf(old).equals(namesOf(now));
-        if (old instanceof ExtensionType) concernsAll = true;
-        else if (old instanceof SchemaDefinition
-                || old instanceof TypeDefinition
-                || (old instanceof RoutineDefinition && losesName)) redefined.add(old);
-        else concernsAll |= losesName;
-        if (losesName && now instanceof RoutineDefinition) redefined.add(now);
-    }
-
-    private static boolean onlyAddsLabels(CatalogEntry old, @Nullable CatalogEntry now) {
-        return old instanceof EnumDefinition earlier
-                && now instanceof EnumDefinition later
-                && namesOf(old).equals(namesOf(now))
-                && new LinkedHashSet<>(later.labels()).containsAll(earlier.labels());
-    }
-
-    /// Whether a new overload may change a call that another transaction is storing. Stored text
-    /// has casts, so that takes a polymorphic parameter or a default.
-    private boolean mayTakeCalls(RoutineDefinition added) {
-        return before.named(RoutineDefinition.class, added.schemaOid(), added.name()).stream()
-                .anyMatch(earlier -> fitsSeveralCalls(earlier) || fitsSeveralCalls(added));
-    }
-
-    private static boolean fitsSeveralCalls(RoutineDefinition routine) {
-        return routine.isPolymorphic()
-                || routine.parameters().stream().anyMatch(each -> each.defaultSql() != null);
-    }
-
-    private void touch(@Nullable CatalogEntry entry) {
-        if (entry == null) return;
-        touchedOids.add(entry.oid());
-        if (entry instanceof ObjectComment comment) touchedOids.add(comment.objectOid());
-        if (entry instanceof SchemaObject object && object.parentOid() != 0)
-            touchedOids.add(object.parentOid());
-        if (entry instanceof SequenceDefinition sequence && sequence.owner() != null)
-            touchedOids.add(sequence.owner().tableOid());
-        if (!(entry instanceof TableDefinition table)) return;
-        touchedOids.addAll(table.constraintOids().values());
-        table.indexes().forEach(index -> touchedOids.add(index.oid()));
     }
 
     private static @Nullable List<Object> placeOf(@Nullable CatalogEntry entry) {
@@ -175,24 +93,15 @@ final class CatalogEdits {
     private void regroup(@Nullable CatalogEntry entry) {
         if (!(entry instanceof TableDefinition table)) return;
         regroupedOids.addAll(table.traits().parentOids());
-        touchedOids.addAll(table.traits().parentOids());
-    }
-
-    private static Set<String> namesOf(@Nullable CatalogEntry entry) {
-        Set<String> found = new TreeSet<>();
-        if (entry instanceof RelationDefinition relation)
-            found.add(relation.schemaOid() + "." + relation.name());
-        if (entry instanceof TableDefinition table)
-            table.indexes().forEach(index -> found.add(table.schemaOid() + "." + index.name()));
-        if (entry instanceof SchemaObject object && object.schemaOid() != 0)
-            found.add(object.schemaOid() + "." + object.name());
-        return found;
     }
 
     static Set<Integer> referencesOf(@Nullable CatalogEntry entry, SqlCatalog catalog) {
         Set<Integer> oids = new TreeSet<>();
         if (entry == null) return oids;
-        if (entry instanceof SchemaObject object)
+        // A row type in a signature follows the changes of its relation.
+        if (entry instanceof RoutineDefinition routine)
+            routine.uses().forEach(each -> oids.add(each.oid()));
+        else if (entry instanceof SchemaObject object)
             object.dependencies().forEach(each -> oids.add(each.oid()));
         catalog.storedQuery(entry.oid()).ifPresent(view -> addRelations(view, catalog, oids));
         List<TableColumn> columns =
@@ -202,7 +111,7 @@ final class CatalogEdits {
         for (TableColumn column : columns) {
             oids.add(SchemaObject.Dependency.on(column.type()).oid());
             if (column.defaultValue() instanceof ColumnDefault.Value value)
-                addSequences(value, catalog, oids);
+                oids.add(value.sequenceOid());
         }
         return oids;
     }
@@ -219,17 +128,7 @@ final class CatalogEdits {
         }
     }
 
-    /// Within a larger expression a sequence has only its name.
-    private static void addSequences(
-            ColumnDefault.Value value, SqlCatalog catalog, Set<Integer> oids) {
-        String sql = value.expression().sql();
-        if (value.sequenceOid() != 0) oids.add(value.sequenceOid());
-        else if (sql.contains("nextval"))
-            for (SequenceDefinition sequence : catalog.sequences())
-                if (sql.contains(sequence.name())) oids.add(sequence.oid());
-    }
-
-    private static <T> Set<T> without(Set<T> some, Set<T> others) {
+    static <T> Set<T> without(Set<T> some, Set<T> others) {
         some.removeAll(others);
         return some;
     }

@@ -4,31 +4,31 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
-import java.util.Set;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's right to change the catalog.
 ///
 /// | its first schema statement | the gate | the catalog's version |
 /// | --- | --- | --- |
-/// | concerns only relations | shared | locked at the commit |
+/// | concerns relations, or creates or grants something | shared | locked at the commit |
 /// | any other; the cleaner, a restore, a rename | exclusive | locked at once |
 ///
-/// Those who share the gate [merge][CatalogEdits] each other's commits into their own edits. Only
-/// one of them, who holds the turn, changes more than relations. No other commit needs the turn.
+/// Those who share the gate [merge][CatalogEdits] each other's commits into their own edits. They
+/// wait for each other only where their [claims][CatalogClaims] or table locks conflict.
 ///
 /// Invariant: nothing else is merged, even if the gate was lost. A cleaner, for one, may have
 /// removed what the transaction has loaded. So each of these commits records the unbroken run of
-/// versions that they have made, unless nobody else is there to ask. It also records the last
-/// version that was made with the turn, which tells a holder that it has lost it.
+/// versions that they have made, unless nobody else is there to ask.
 final class CatalogLock {
-    private static final long NO_TURN = Long.MAX_VALUE;
 
     private final Database database;
     private final KvTransaction store;
     private boolean sharesGate;
     private boolean holdsVersion;
-    private long turnSinceVersion = NO_TURN;
 
     CatalogLock(Database database, KvTransaction store) {
         this.database = database;
@@ -41,20 +41,14 @@ final class CatalogLock {
     }
 
     /// Takes a new snapshot, and returns the newest version row.
-    @Nullable Bytes acquire(boolean onlyRelations) {
+    @Nullable Bytes acquire(boolean admitsOthers) {
         if (holdsVersion
-                || !(sharesGate || (onlyRelations && database.allowsParallelSchemaChanges())))
+                || !(sharesGate || (admitsOthers && database.allowsParallelSchemaChanges())))
             return acquireVersion();
         store.lock(database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.SHARED);
         sharesGate = true;
-        if (!onlyRelations)
-            store.lock(
-                    database.keyspace(), StorageKeys.SCHEMA_TURN, KvTransaction.LockMode.EXCLUSIVE);
         store.beginStatement();
-        Bytes version = store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
-        if (!onlyRelations && turnSinceVersion == NO_TURN)
-            turnSinceVersion = Database.version(version);
-        return version;
+        return store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
     }
 
     /// The same, and keeps all other schema changes from committing.
@@ -74,18 +68,33 @@ final class CatalogLock {
         return version;
     }
 
-    /// Waits for whoever gives another object one of these names.
-    void lockNames(Set<String> names) {
-        if (sharesGate && !names.isEmpty())
-            store.lockAll(
-                    database.keyspace(),
-                    names.stream().map(StorageKeys::nameLock).toList(),
-                    KvTransaction.LockMode.EXCLUSIVE);
+    /// Waits for the transactions whose claims conflict with these. Nobody else knows an object
+    /// that is not `committed`.
+    void lock(CatalogClaims claims, SqlCatalog committed) {
+        Predicate<CatalogClaims.Claim> isKnown = claim -> committed.hasObjectOrPart(claim.oid());
+        lock(claims.exclusive().stream().filter(isKnown), KvTransaction.LockMode.EXCLUSIVE);
+        lock(claims.shared().stream().filter(isKnown), KvTransaction.LockMode.SHARED);
+    }
+
+    /// Makes a REVOKE on the tables that are locked for more than a reference wait. It would fail
+    /// the transaction.
+    void keepPrivileges(TableLocks tables) {
+        if (isShared())
+            lock(
+                    tables.lockedOids().stream()
+                            .filter(oid -> tables.mode(oid) != TableLockMode.ACCESS_SHARE)
+                            .map(CatalogClaims::privileges),
+                    KvTransaction.LockMode.SHARED);
+    }
+
+    private void lock(Stream<CatalogClaims.Claim> claims, KvTransaction.LockMode mode) {
+        List<Bytes> keys = claims.map(CatalogClaims.Claim::key).sorted().toList();
+        if (!keys.isEmpty()) store.lockAll(database.keyspace(), keys, mode);
     }
 
     /// `newest` is the catalog in the snapshot.
     boolean mayMerge(SqlCatalog base, SqlCatalog newest) {
-        return sharesGate && startOfRun(newest) <= base.version() && lastTurn() <= turnSinceVersion;
+        return sharesGate && startOfRun(newest) <= base.version();
     }
 
     void recordCommit(SqlCatalog base, SqlCatalog published) {
@@ -93,13 +102,7 @@ final class CatalogLock {
             store.put(
                     database.keyspace(),
                     StorageKeys.MERGEABLE_VERSIONS,
-                    Bytes.ofLong(startOfRun(base))
-                            .concat(Bytes.ofLong(published.version()))
-                            .concat(
-                                    Bytes.ofLong(
-                                            turnSinceVersion == NO_TURN
-                                                    ? lastTurn()
-                                                    : published.version())));
+                    Bytes.ofLong(startOfRun(base)).concat(Bytes.ofLong(published.version())));
     }
 
     private boolean isAlone() {
@@ -111,11 +114,6 @@ final class CatalogLock {
             if (refusal.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw refusal;
             return false;
         }
-    }
-
-    private long lastTurn() {
-        Bytes run = store.get(database.keyspace(), StorageKeys.MERGEABLE_VERSIONS);
-        return run == null ? 0 : run.longAt(run.length() - Long.BYTES);
     }
 
     private long startOfRun(SqlCatalog last) {

@@ -78,7 +78,8 @@ public final class SqlTransaction {
     private boolean readsThePast;
     private boolean isDump;
     private int heldSnapshots;
-    private boolean changesOnlyRelations;
+    private boolean statementAdmitsOthers;
+    private boolean hasUnlockedEdits;
 
     /// The catalog with which the running schema statement has begun; null if none runs.
     private @Nullable SqlCatalog editBase;
@@ -199,6 +200,7 @@ public final class SqlTransaction {
     /// that has changed what this one relies on.
     private void requireNoConflictingChange() {
         if (!catalogLock.isShared()) return;
+        catalogLock.keepPrivileges(tableLocks);
         SqlCatalog newest = database.computeSeparately(database::readCatalog);
         if (newest.version() == committed.version()) return;
         if (tableLocks.lockedOids().stream()
@@ -321,13 +323,23 @@ public final class SqlTransaction {
     public void lockChangedTables() {
         if (database.temporary().areBeingEdited()) return;
         SchemaChange change = Objects.requireNonNull(schemaChange);
-        change.lockChanged(catalog());
-        catalogLock.lockNames(new CatalogEdits(committed, permanentCatalog()).names());
-        requireNoConflictingChange();
+        lockEdits();
         for (TableDefinition table : committed.tables()) {
             if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
                 change.excludeWritersIfChanged(table.oid(), catalog());
         }
+    }
+
+    private void lockEdits() {
+        Objects.requireNonNull(schemaChange).lockChanged(catalog());
+        if (!catalogLock.isShared()) return;
+        catalogLock.lock(
+                new CatalogEdits(
+                                Objects.requireNonNullElse(editBase, committed), permanentCatalog())
+                        .claims(),
+                committed);
+        hasUnlockedEdits = false;
+        requireNoConflictingChange();
     }
 
     private boolean discardsRowsOf(TableDefinition table) {
@@ -401,6 +413,7 @@ public final class SqlTransaction {
     public void lockExplicitly(
             List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
         dependencies.lockExplicitly(relations, mode, waits);
+        catalogLock.keepPrivileges(tableLocks);
         store.beginStatement();
         checks.beginStatement();
         verifyCatalog();
@@ -572,14 +585,15 @@ public final class SqlTransaction {
         return true;
     }
 
-    /// Runs a schema statement. If it changes `onlyRelations`, others of that kind run beside it.
-    public <T> T runSchemaStatement(boolean onlyRelations, Supplier<T> statement) {
-        boolean outer = changesOnlyRelations;
-        changesOnlyRelations = onlyRelations;
+    /// Runs a schema statement. If the first one `admitsOthers`, the transaction shares the
+    /// [gate][CatalogLock].
+    public <T> T runSchemaStatement(boolean admitsOthers, Supplier<T> statement) {
+        boolean outer = statementAdmitsOthers;
+        statementAdmitsOthers = admitsOthers;
         try {
             return statement.get();
         } finally {
-            changesOnlyRelations = outer;
+            statementAdmitsOthers = outer;
         }
     }
 
@@ -588,7 +602,11 @@ public final class SqlTransaction {
         SqlCatalog outer = editBase;
         if (outer == null) editBase = permanentCatalog();
         try {
-            return edits.get();
+            T result = edits.get();
+            if (hasUnlockedEdits
+                    && catalogLock.isShared()
+                    && !database.temporary().areBeingEdited()) lockEdits();
+            return result;
         } finally {
             editBase = outer;
         }
@@ -597,7 +615,7 @@ public final class SqlTransaction {
     /// Waits for the schema changes that cannot run beside this one, and switches to the newest
     /// catalog.
     public SchemaChange lockCatalog() {
-        adopt(catalogLock.acquire(changesOnlyRelations && isolation == Isolation.READ_COMMITTED));
+        adopt(catalogLock.acquire(statementAdmitsOthers && isolation == Isolation.READ_COMMITTED));
         if (schemaChange == null) {
             database.beginSchemaChange(committed);
             schemaChange =
@@ -609,6 +627,7 @@ public final class SqlTransaction {
                             tableLocks,
                             this::requireNoConflictingChange);
             dependencies.beginSchemaChange(committed);
+            catalogLock.keepPrivileges(tableLocks);
         }
         checks.catalogLocked();
         return schemaChange;
@@ -627,6 +646,7 @@ public final class SqlTransaction {
         }
         Invariant.check(schemaChange != null, "the catalog is edited without its lock");
         edited = database.temporary().takeFrom(changed, null);
+        hasUnlockedEdits = true;
     }
 
     /// Sets a savepoint for the user.

@@ -17,9 +17,6 @@ public final class StorageKeys {
     /// See [CatalogLock]. Is only locked, never written.
     public static final Bytes SCHEMA_GATE = tableLock(0, 0);
 
-    /// See [CatalogLock]. Is only locked, never written.
-    static final Bytes SCHEMA_TURN = nameLock("turn");
-
     /// See [CatalogLock].
     public static final Bytes MERGEABLE_VERSIONS = internal('j');
 
