@@ -21,7 +21,7 @@ import java.util.List;
 /// execution.
 final class SubqueryBinder {
     /// The values of IN form an array, which indexes and shards can use. If more are expected, they
-    /// go to a hash table, which can spill.
+    /// go to a hash table.
     private static final int MAX_EXPECTED_ARRAY_ROWS = 100_000;
 
     private final ExpressionBinder binder;
@@ -156,7 +156,7 @@ final class SubqueryBinder {
             Operand column = columns.getFirst();
             Operand array =
                     column.with(
-                            expression(Subquery.Kind.ARRAY, planned, column.value(), List.of()));
+                            expression(Subquery.Kind.CANDIDATES, planned, column.value(), List.of()));
             return new ComparisonBinder(binder)
                     .quantified(
                             comparison.operator(),
