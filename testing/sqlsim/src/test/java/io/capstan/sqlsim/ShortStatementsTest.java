@@ -250,6 +250,16 @@ class ShortStatementsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aTriggerSendsNoRequestToChangeARowAgain() {
+        useTrigger("update numbered set id = id where id = 1");
+        run(
+                session,
+                "insert into numbered values (1)",
+                "insert into t select generate_series(3, 100)");
+        assertThat(requestsOf("update t set n = 1")).hasSizeLessThan(10);
+    }
+
+    @Test
     void aTriggerOnTheLoopFollowsItsNewDefinition() {
         useTrigger("new.n := 1");
         run(other, triggerFunction("new.n := 2"));

@@ -156,7 +156,8 @@ final class SubqueryBinder {
             Operand column = columns.getFirst();
             Operand array =
                     column.with(
-                            expression(Subquery.Kind.CANDIDATES, planned, column.value(), List.of()));
+                            expression(
+                                    Subquery.Kind.CANDIDATES, planned, column.value(), List.of()));
             return new ComparisonBinder(binder)
                     .quantified(
                             comparison.operator(),

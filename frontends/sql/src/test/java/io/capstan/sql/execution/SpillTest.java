@@ -43,9 +43,9 @@ class SpillTest {
                 "select a.id, b.id from v a full join v b on a.k = b.k + 100 and a.pad < b.pad order by 1, 2",
                 "select id, (select max(pad) from v b where b.k = a.k) from v a where id < 30",
                 "select id from v where (pad, id) in (select pad, k from v)",
-"select id, pad in (select pad from v where id > 700) from v",
-"select id, pad not in (select pad || left('', k) from v where id > 700) from v",
-"select id, id / 2.0 in (select generate_series(1, 20000, 2)) from v",
+                "select id, pad in (select pad from v where id > 700) from v",
+                "select id, pad not in (select pad || left('', k) from v where id > 700) from v",
+                "select id, id / 2.0 in (select generate_series(1, 20000, 2)) from v",
                 "select id, (pad, k) not in (select pad, k + id % 2 from v) from v where id % 5 = 0",
                 "select pad from v except all select pad from v where id > 300 order by 1",
                 "select pad from v intersect all select pad from v where id > 300 order by 1",
@@ -122,14 +122,16 @@ class SpillTest {
         assertThat(files.openFiles).isZero();
     }
 
-@Test
-void anUnderestimatedSubqueryServesLookupsAndFiltersFromTheFile() {
-db.execute("create table keyed (id int8 primary key, n int)");
-db.execute("insert into keyed select g, g from generate_series(1, 3000) g");
-db.execute("set capstan.statement_memory = '500kB'");
-String even = " in (select generate_series(1, 30000) % 9000 * 2)";
-assertThat(db.rows("select count(*) from keyed where n not" + even)).containsExactly("1500");
-assertThat(db.rows("select id from keyed where id" + even + " order by id limit 2")).containsExactly("2", "4");
-assertThat(db.outcome("delete from keyed where id" + even)).isEqualTo("DELETE 1500");
-}
+    @Test
+    void anUnderestimatedSubqueryServesLookupsAndFiltersFromTheFile() {
+        db.execute("create table keyed (id int8 primary key, n int)");
+        db.execute("insert into keyed select g, g from generate_series(1, 3000) g");
+        db.execute("set capstan.statement_memory = '500kB'");
+        String even = " in (select generate_series(1, 30000) % 9000 * 2)";
+        assertThat(db.rows("select count(*) from keyed where n not" + even))
+                .containsExactly("1500");
+        assertThat(db.rows("select id from keyed where id" + even + " order by id limit 2"))
+                .containsExactly("2", "4");
+        assertThat(db.outcome("delete from keyed where id" + even)).isEqualTo("DELETE 1500");
+    }
 }

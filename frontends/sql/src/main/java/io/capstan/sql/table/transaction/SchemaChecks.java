@@ -55,6 +55,8 @@ final class SchemaChecks {
     private final List<Bytes> lockedKeys = new ArrayList<>();
     private List<TableVersionRow> guessed = List.of();
     private long trustedUntilMicros;
+    private long nestedTrustedUntilMicros;
+    private boolean hasNestedStatements;
     private boolean verifiedInStatement;
     private boolean everVerified;
     private boolean mayGuess = true;
@@ -72,6 +74,16 @@ final class SchemaChecks {
     void beginStatement() {
         verifiedByCommit = null;
         verifiedInStatement = false;
+        hasNestedStatements = false;
+        nestedTrustedUntilMicros = 0;
+    }
+
+    /// The statements of routines rely on each other's checks, as those of a block do. Otherwise a
+    /// trigger would take a round trip for each change of a row that it has locked already.
+    void beginNestedStatement() {
+        verifiedByCommit = null;
+        verifiedInStatement = false;
+        hasNestedStatements = true;
     }
 
     void resumeStatement(boolean wasVerified) {
@@ -153,7 +165,9 @@ final class SchemaChecks {
     boolean isTrusted(TableVersionRow table, SqlCatalog catalog) {
         return written.contains(table)
                 && verified.containsAll(written)
-                && isRecent()
+                && (isRecent()
+                        || (hasNestedStatements
+                                && database.unixMicros() < nestedTrustedUntilMicros))
                 && database.cachedCatalog().version() == catalog.version();
     }
 
@@ -179,7 +193,9 @@ final class SchemaChecks {
         // not move their snapshot past a fence that they set on it themselves.
         boolean verifiesTables = isolation == Isolation.READ_COMMITTED && !written.isEmpty();
         if (verifiesTables) expectTables(catalog, inBlock);
+        long startMicros = hasNestedStatements ? database.unixMicros() : 0;
         T result = read.apply(store);
+        if (hasNestedStatements) nestedTrustedUntilMicros = startMicros + TRUST_MICROS;
         if (verifiesTables && inBlock) mayGuess = false;
         verified.addAll(written);
         verified.addAll(guessed);

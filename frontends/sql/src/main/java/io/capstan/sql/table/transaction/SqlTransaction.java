@@ -181,7 +181,7 @@ public final class SqlTransaction {
     public void beginNestedStatement() {
         if (isolation != Isolation.READ_COMMITTED) return;
         needsNoCatalogRead = false;
-        checks.beginStatement();
+        checks.beginNestedStatement();
         store.beginStatement();
         followOtherSchemaChanges();
     }
