@@ -13,6 +13,7 @@ import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
@@ -50,6 +51,7 @@ final class ClusterTransaction implements KvTransaction {
     private final ExpectedRowChecks expectations;
     private final ClusterStaging staging;
     private final ClusterLocks locks;
+    private final ClusterFreshness freshness;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final DroppingWrites drops = new DroppingWrites();
     private final Runnable onWrite;
@@ -82,6 +84,7 @@ final class ClusterTransaction implements KvTransaction {
         locks =
                 new ClusterLocks(
                         transaction, keyspaces, tables, waiter, lockModes, nodeLocks, owner);
+        freshness = new ClusterFreshness(transaction, keyspaces, copies, waiter);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
@@ -275,6 +278,11 @@ final class ClusterTransaction implements KvTransaction {
     @Override
     public KvLocks locks() {
         return locks;
+    }
+
+    @Override
+    public KvFreshness freshness() {
+        return freshness;
     }
 
     @Override

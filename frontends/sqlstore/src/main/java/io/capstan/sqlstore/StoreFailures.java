@@ -1,6 +1,7 @@
 package io.capstan.sqlstore;
 
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvException.Kind;
@@ -12,6 +13,9 @@ final class StoreFailures {
     private StoreFailures() {}
 
     static KvException translate(CapstanException failure) {
+        if (failure.is(TransactionFailure.STALE_SNAPSHOT))
+            return new KvException(
+                    Kind.STALE_SNAPSHOT, TransactionFailure.STALE_SNAPSHOT.message());
         if (isSnapshotTooOld(failure))
             return new KvException(
                     Kind.SNAPSHOT_TOO_OLD,

@@ -81,6 +81,10 @@ public final class VersionCopies {
         return shards.getOrDefault(table.id(), ShardStarts.UNSPLIT);
     }
 
+    boolean seemsSplit(TableId table) {
+        return shards.containsKey(table);
+    }
+
     /// Lets the next round list the shards.
     void shardsChanged() {
         nextListingNanos = client.runtime().monotonicNanos();

@@ -11,6 +11,7 @@ import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.ClientLoad;
+import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -18,6 +19,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
 import io.capstan.sqlsim.program.EventLog;
+import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.IndexBuilds;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ListAppend;
@@ -54,6 +56,7 @@ final class SqlLoad implements ClientLoad {
     private static final double BURSTS_WITH_AUDIT = 0.15;
     private static final double BURSTS_ON_TENANTS = 0.4;
     private static final double BURSTS_ON_MANY_ROWS = 0.3;
+    private static final double BURSTS_ON_COUNTERS = 0.7;
 
     /// The other changes of shards are those of any table.
     private static final double CHANGES_OF_PARTITIONS = 0.7;
@@ -85,6 +88,7 @@ final class SqlLoad implements ClientLoad {
     private final Splits splits;
     private final boolean changesPolicies;
     private final boolean needsNewestVersion;
+    private final boolean checksFreshness;
     private final int planned;
     private int tables;
     private int started;
@@ -96,19 +100,20 @@ final class SqlLoad implements ClientLoad {
     private boolean ready;
     private boolean stopped;
 
-    SqlLoad(
-            ExternalWorkload.Run simulation,
-            SqlRun run,
-            boolean hasDirectories,
-            SqlPlan.Programs chosen) {
+    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, SqlPlan plan) {
+        boolean hasDirectories = plan.hasDirectories();
+        SqlPlan.Programs chosen = plan.programs();
         this.simulation = simulation;
         this.run = run;
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, this::reportDefect);
-        changesPolicies = random.chance(RUNS_WITH_POLICIES);
+        checksFreshness = chosen == SqlPlan.Programs.FRESH;
+
+        changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
-        needsNewestVersion = hasDirectories || chosen == SqlPlan.Programs.OBJECTS;
+        needsNewestVersion =
+                hasDirectories || checksFreshness || chosen == SqlPlan.Programs.OBJECTS;
         if (chosen != SqlPlan.Programs.USUAL) {
             programs.subList(1, programs.size()).clear();
             programs.addAll(
@@ -116,6 +121,10 @@ final class SqlLoad implements ClientLoad {
                         case USUAL -> List.of();
                         case SESSIONS -> SessionPrograms.all();
                         case LOCKS -> List.of(new KeptLocks());
+                        case FRESH ->
+                                List.of(
+                                        new FreshCounters(
+                                                random.nextBoolean(), plan.hasOperator()));
                         case OBJECTS -> ObjectPrograms.all();
                     });
         }
@@ -195,7 +204,20 @@ final class SqlLoad implements ClientLoad {
     @Override
     public void start(long forNanos) {
         world.setClientsWaiting(() -> busySessions > 0);
+        if (checksFreshness) spreadClocksAndSlowLinks();
         scheduledBurst(world.now(), forNanos);
+    }
+
+    /// Every frame carries its sender's clock, so a slow clock shows only behind a slow link.
+    private void spreadClocksAndSlowLinks() {
+        long errorMillis = simulation.config().clockErrorMillis();
+        for (SimNode node : world.nodes()) {
+            node.clock().setOffset(random.nextBoolean() ? errorMillis : -errorMillis);
+            long delayNanos = random.nextBoolean() ? 0 : random.below(40 * MILLI);
+            for (SimNode from : world.nodes())
+                if (from.place() != node.place())
+                    world.network().delayUntilHealed(from.place(), node.place(), delayNanos);
+        }
     }
 
     private void scheduledBurst(long startNanos, long forNanos) {
@@ -236,6 +258,8 @@ final class SqlLoad implements ClientLoad {
     }
 
     private Program nextProgram() {
+        if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
+            return programs.getLast();
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
                 ? tenants.get()
                 : anyProgram();

@@ -20,6 +20,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.ObjectPrograms;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
 /// @param hasDirectories whether it also has a directory table, whose partitions move
 /// @param threePhase whether most sessions commit in three phases
 /// @param stages whether most sessions stage even a few writes
+/// @param hasOperator whether the simulated operator works on the cluster
 /// @param programs which programs run beside the bank
 public record SqlPlan(
         Optional<Isolation> isolation,
@@ -48,13 +50,16 @@ public record SqlPlan(
         boolean hasDirectories,
         boolean threePhase,
         boolean stages,
+        boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks] or the [ObjectPrograms].
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [FreshCounters] or the
+    /// [ObjectPrograms].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
         LOCKS("sql-locks"),
+        FRESH("sql-fresh"),
         OBJECTS("sql-objects");
 
         private final String workload;
@@ -105,6 +110,7 @@ public record SqlPlan(
                         overrides.hasDirectories(),
                         workload.equals(THREE_PHASE_NAME),
                         workload.equals(STAGED_NAME),
+                        overrides.operator().isPresent(),
                         Programs.of(workload)));
     }
 
@@ -137,6 +143,7 @@ public record SqlPlan(
                                     case USUAL -> SqlMark.values();
                                     case SESSIONS -> SessionPrograms.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
+                                    case FRESH -> FreshCounters.Mark.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));
@@ -159,9 +166,14 @@ public record SqlPlan(
                         : random.pick(List.of(Isolation.values()).reversed());
         return new SqlLoad(
                 run,
-                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase, stages),
-                hasDirectories,
-                programs);
+                new SqlRun(
+                        run,
+                        isolation.orElse(drawn),
+                        random,
+                        reshards,
+                        threePhase || (programs == Programs.FRESH && random.chance(0.3)),
+                        stages),
+                this);
     }
 
     @Override

@@ -168,7 +168,8 @@ final class RequestRules {
             case TransactionQuery.ReleaseLocks release -> requireOwn(release.attempt());
             case TransactionQuery.UnlockKeys unlock -> requireOwn(unlock.attempt());
             case TransactionQuery.PassQueue pass -> requireOwn(pass.attempt());
-            case TransactionQuery.HandOverLocks _ -> require(Grant.EVERYTHING);
+            case TransactionQuery.HandOverLocks _, TransactionQuery.FindFreshTime _ ->
+                    require(Grant.EVERYTHING);
             // A client does not know which shard decided its transaction, and asks all.
             case TransactionQuery.FindOutcome _ -> {}
         }

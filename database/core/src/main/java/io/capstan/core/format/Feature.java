@@ -141,6 +141,8 @@ public enum Feature {
     BOUNDED_STEPS(14),
     /// The requests that hand locks to a new leader, release single keys, or pass a lock's queue.
     LOCK_HANDOVER(14),
+    /// The reads and the question to leaders by which a snapshot includes every earlier commit.
+    FRESH_SNAPSHOTS(14),
     /// The row by which schema changes of SQL's tables run side by side. An older node would not
     /// wait for them.
     PARALLEL_SCHEMA_CHANGES(14);

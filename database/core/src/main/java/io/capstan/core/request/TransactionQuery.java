@@ -10,8 +10,8 @@ import io.capstan.core.transaction.StagedRead;
 import java.util.List;
 import java.util.Optional;
 
-/// The requests about transactions that change no replicated state. All but [Read] name their
-/// shard.
+/// The requests about transactions that change no replicated state. All but [Read] and
+/// [FindFreshTime] name their shard.
 public sealed interface TransactionQuery extends Query {
     /// Reads as of a time. If it names no shard, a coordinator divides it among the table's shards.
     record Read(
@@ -65,6 +65,14 @@ public sealed interface TransactionQuery extends Query {
             implements TransactionQuery {
         public HandOverLocks {
             locks = List.copyOf(locks);
+        }
+    }
+
+    /// Asks for a time that includes every acknowledged commit. A coordinator answers for the
+    /// tables with these names, a leader for its shard.
+    record FindFreshTime(List<String> tables) implements TransactionQuery {
+        public FindFreshTime {
+            tables = List.copyOf(tables);
         }
     }
 

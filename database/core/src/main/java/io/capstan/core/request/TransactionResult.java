@@ -3,6 +3,7 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
@@ -21,19 +22,57 @@ public sealed interface TransactionResult extends Result {
     /// - `skipped`: keys that were left out because they are locked.
     /// - `changed`: a recheck found a difference, or a locked row differs from the snapshot.
     /// - `positions`: those of the shards that answered.
+    /// - `isTableFresh`: the time includes every acknowledged commit of the whole table.
     record RowsRead(
             List<Row> rows,
             Optional<PageRead> page,
             List<Bytes> unread,
             List<Bytes> skipped,
             boolean changed,
-            List<ShardPosition> positions)
+            List<ShardPosition> positions,
+            boolean isTableFresh)
             implements TransactionResult {
         public RowsRead {
             rows = List.copyOf(rows);
             unread = List.copyOf(unread);
             skipped = List.copyOf(skipped);
             positions = List.copyOf(positions);
+        }
+
+        public RowsRead(
+                List<Row> rows,
+                Optional<PageRead> page,
+                List<Bytes> unread,
+                List<Bytes> skipped,
+                boolean changed,
+                List<ShardPosition> positions) {
+            this(rows, page, unread, skipped, changed, positions, false);
+        }
+
+        /// As in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return "RowsRead[rows=%s, page=%s, unread=%s, skipped=%s, changed=%s, positions=%s%s]"
+                    .formatted(
+                            rows,
+                            page,
+                            unread,
+                            skipped,
+                            changed,
+                            positions,
+                            isTableFresh ? ", isTableFresh" : "");
+        }
+    }
+
+    /// The answer to [TransactionQuery.FindFreshTime]; the outcome's stamp is the time.
+    ///
+    /// - `tables`: in a coordinator's answer, the tables for which the time holds.
+    /// - `deciders`: in a leader's answer, the other shards that decide its prepared parts. They
+    ///   may have committed one at a later time, so they must be asked too.
+    record FreshTime(List<TableId> tables, List<ShardId> deciders) implements TransactionResult {
+        public FreshTime {
+            tables = List.copyOf(tables);
+            deciders = List.copyOf(deciders);
         }
     }
 

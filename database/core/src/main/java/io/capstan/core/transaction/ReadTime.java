@@ -11,7 +11,14 @@ public record ReadTime(Choice choice, HybridTime time) {
         /// The present, and at least that time.
         NEWEST,
         /// Like [#NEWEST], and at least the latest time that it could be now; for commit wait.
-        LATEST_POSSIBLE
+        LATEST_POSSIBLE,
+        /// Like [#NEWEST], and the answer says whether it is fresh for the whole table. Over
+        /// several shards, the coordinator chooses a time and reads as for [#UNCERTAIN].
+        FRESH,
+        /// That time, unless the rows have a later change that may have been acknowledged before
+        /// the time was chosen. Then the answer is `changed`, and names a time that includes the
+        /// change.
+        UNCERTAIN
     }
 
     public static ReadTime exactly(HybridTime time) {
@@ -20,6 +27,11 @@ public record ReadTime(Choice choice, HybridTime time) {
 
     public static ReadTime atLeast(HybridTime time) {
         return new ReadTime(Choice.NEWEST, time);
+    }
+
+    /// Whether it needs [io.capstan.core.format.Feature#FRESH_SNAPSHOTS].
+    public boolean checksFreshness() {
+        return choice == Choice.FRESH || choice == Choice.UNCERTAIN;
     }
 
     public boolean isExact() {

@@ -56,7 +56,8 @@ public final class RowExpiries {
                     read.unread(),
                     read.skipped(),
                     read.changed(),
-                    read.positions());
+                    read.positions(),
+                    read.isTableFresh());
         return result;
     }
 }

@@ -29,6 +29,10 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int UNLOCK_KEYS = 20;
     private static final int PASS_QUEUE = 21;
     private static final int HAND_OVER_LOCKS = 22;
+    private static final int FIND_FRESH_TIME = 25;
+
+    private static final Codec<String> NAME =
+            TransactionCodecs.of((name, out) -> out.text(name), WireReader::text);
 
     private static final Codec<LockMode> MODE =
             oneOf(
@@ -44,7 +48,9 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                     List.of(
                             ReadTime.Choice.EXACT,
                             ReadTime.Choice.NEWEST,
-                            ReadTime.Choice.LATEST_POSSIBLE));
+                            ReadTime.Choice.LATEST_POSSIBLE,
+                            ReadTime.Choice.FRESH,
+                            ReadTime.Choice.UNCERTAIN));
 
     private static final Codec<ReadTime> READ_TIME =
             TransactionCodecs.of(
@@ -121,6 +127,8 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                 out.varint(handover.parts());
                 ListCodec.write(handover.locks(), HELD, out);
             }
+            case TransactionQuery.FindFreshTime find ->
+                    ListCodec.write(find.tables(), NAME, out.u8(FIND_FRESH_TIME));
             case TransactionQuery.FindOutcome find -> {
                 out.u8(FIND_OUTCOME);
                 ATTEMPT.write(find.attempt(), out);
@@ -152,6 +160,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
             case HAND_OVER_LOCKS ->
                     new TransactionQuery.HandOverLocks(
                             in.i64(), in.varintAsInt(), in.varintAsInt(), ListCodec.read(in, HELD));
+            case FIND_FRESH_TIME -> new TransactionQuery.FindFreshTime(ListCodec.read(in, NAME));
             case FIND_OUTCOME -> new TransactionQuery.FindOutcome(ATTEMPT.read(in));
             case LIST_ACTIVITY, LIST_ACTIVITY_AND_VOTES ->
                     new TransactionQuery.ListActivity(kind == LIST_ACTIVITY_AND_VOTES);

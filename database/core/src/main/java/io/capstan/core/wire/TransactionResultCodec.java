@@ -9,6 +9,7 @@ import static io.capstan.core.wire.TransactionCodecs.TIME;
 import static io.capstan.core.wire.TransactionCodecs.oneOf;
 import static io.capstan.core.wire.TransactionCodecs.optional;
 
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.TransactionActivity;
@@ -29,6 +30,12 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     private static final int ACTIVITIES = 8;
     private static final int VOTED = 9;
     private static final int PART_READ = 10;
+    private static final int FRESH_ROWS_READ = 20;
+    private static final int FRESH_TIME = 21;
+
+    private static final Codec<TableId> TABLE =
+            TransactionCodecs.of(
+                    (table, out) -> out.varint(table.value()), in -> new TableId(in.varint()));
 
     private static final Codec<Optional<PageRead>> OPTIONAL_PAGE = optional(PAGE_READ);
     private static final Codec<TransactionActivity.State> STATE =
@@ -73,13 +80,17 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     public void write(TransactionResult value, WireWriter out) {
         switch (value) {
             case TransactionResult.RowsRead read -> {
-                out.u8(ROWS_READ);
+                out.u8(read.isTableFresh() ? FRESH_ROWS_READ : ROWS_READ);
                 ListCodec.write(read.rows(), RowCodec.INSTANCE, out);
                 OPTIONAL_PAGE.write(read.page(), out);
                 ListCodec.write(read.unread(), BytesCodec.INSTANCE, out);
                 ListCodec.write(read.skipped(), BytesCodec.INSTANCE, out);
                 out.bool(read.changed());
                 ListCodec.write(read.positions(), POSITION, out);
+            }
+            case TransactionResult.FreshTime fresh -> {
+                ListCodec.write(fresh.tables(), TABLE, out.u8(FRESH_TIME));
+                ListCodec.write(fresh.deciders(), SHARD, out);
             }
             case TransactionResult.PartRead part -> {
                 PAGE_READ.write(part.page(), out.u8(PART_READ));
@@ -124,14 +135,18 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     public TransactionResult read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case ROWS_READ ->
+            case ROWS_READ, FRESH_ROWS_READ ->
                     new TransactionResult.RowsRead(
                             ListCodec.read(in, RowCodec.INSTANCE),
                             OPTIONAL_PAGE.read(in),
                             ListCodec.read(in, BytesCodec.INSTANCE),
                             ListCodec.read(in, BytesCodec.INSTANCE),
                             in.bool(),
-                            ListCodec.read(in, POSITION));
+                            ListCodec.read(in, POSITION),
+                            kind == FRESH_ROWS_READ);
+            case FRESH_TIME ->
+                    new TransactionResult.FreshTime(
+                            ListCodec.read(in, TABLE), ListCodec.read(in, SHARD));
             case PART_READ ->
                     new TransactionResult.PartRead(
                             PAGE_READ.read(in),

@@ -1,7 +1,10 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
@@ -41,5 +44,17 @@ public record CatalogShardDirectory(Catalog catalog, Runnable fetchCatalog)
     @Override
     public void refresh() {
         fetchCatalog.run();
+    }
+
+    @Override
+    public Optional<TableId> tableNamed(String name) {
+        return catalog.table(name)
+                .filter(table -> TransactionalTables.refusal(table).isEmpty())
+                .map(TableEntry::id);
+    }
+
+    @Override
+    public boolean hasFreshSnapshots() {
+        return catalog.clusterVersion() >= Feature.FRESH_SNAPSHOTS.since();
     }
 }

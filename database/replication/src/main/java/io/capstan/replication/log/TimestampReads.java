@@ -32,6 +32,7 @@ final class TimestampReads {
     private final LogState state;
     private final Reads reads;
     private final List<WaitingRead> waiting = new ArrayList<>();
+    private HybridTime turnOfLastNoop = HybridTime.ZERO;
 
     TimestampReads(LogReplica<?> replica, LogState state, Reads reads) {
         this.replica = replica;
@@ -51,7 +52,7 @@ final class TimestampReads {
             serve(request.id(), lastIndexThatMayWrite(read.target()));
         else if (replica.transfer.isPending()) replica.transfer.refuseProposal(request.id());
         else if (reads.isFull()) reads.refuseAsFull(request.id());
-        else awaitLaterEntry(leader, request, time);
+        else awaitLaterEntry(leader, request, time, read.time().isExact());
     }
 
     private boolean isComplete(HybridTime time) {
@@ -80,13 +81,23 @@ final class TimestampReads {
         return index;
     }
 
-    private void awaitLaterEntry(Leader leader, Request request, HybridTime time) {
-        if (time.isAfter(state.log.lastStamp())) replica.replication.appendNoopAfter(leader, time);
+    private void awaitLaterEntry(Leader leader, Request request, HybridTime time, boolean isExact) {
+        if (time.isAfter(state.log.lastStamp()) || (!isExact && mayBeDeposed(leader))) {
+            replica.replication.appendNoopAfter(leader, time);
+            turnOfLastNoop = state.now.hybrid();
+        }
         Reads.PendingRead read =
                 new Reads.PendingRead(request.id(), request.tag().expiry(), state.nanos(), 0);
         waiting.add(new WaitingRead(read, time, state.log.lastIndex()));
         serveComplete();
         reads.scheduleTimer();
+    }
+
+    /// A read of the newest rows also needs the proof that no other leader has newer ones: the
+    /// lease, or the commit of an entry that was appended after the read arrived.
+    private boolean mayBeDeposed(Leader leader) {
+        return !reads.readIndex().canServeByLease(leader)
+                && !turnOfLastNoop.equals(state.now.hybrid());
     }
 
     void serveComplete() {

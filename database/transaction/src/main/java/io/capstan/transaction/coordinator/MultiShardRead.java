@@ -44,33 +44,44 @@ final class MultiShardRead {
     private long bytes;
     private int unanswered;
     private boolean changed;
+    private boolean isTableFresh;
     private boolean replied;
 
     MultiShardRead(
-            ShardCalls calls, TableShards shards, Request request, TransactionQuery.Read read) {
+            ShardCalls calls,
+            TableShards shards,
+            Request request,
+            TransactionQuery.Read read,
+            boolean hasFreshSnapshots) {
         this.calls = calls;
         this.shards = shards;
         this.request = request;
         this.read = read;
         unasked = shards.divide(read.target());
         unanswered = unasked.size();
-        time = chooseTime();
+        time = chooseTime(hasFreshSnapshots && read.time().checksFreshness());
+        // The shards of an earlier release cannot tell, so the client need not ask again.
+        isTableFresh = !hasFreshSnapshots && read.time().checksFreshness();
     }
 
     /// The moment before this turn is as late as all that the node has seen. A leader on this node
     /// runs in the same turn, and its lease covers only the past: for the turn's own time it would
     /// have to replicate an entry.
-    private ReadTime chooseTime() {
+    private ReadTime chooseTime(boolean checksFreshness) {
         if (read.time().isExact()) return read.time();
+        if (read.time().choice() == ReadTime.Choice.UNCERTAIN && read.lock().isEmpty())
+            return checksFreshness ? read.time() : ReadTime.exactly(read.time().time());
         HybridTime least =
                 HybridTime.max(
                         read.time().time(),
                         HybridTime.max(calls.now().hybrid().previous(), request.token().seen()));
         if (read.time().choice() == ReadTime.Choice.LATEST_POSSIBLE)
             least = HybridTime.max(least, HybridTime.ofMillis(calls.now().wall().latestMillis()));
-        return unasked.size() == 1 || read.lock().isPresent()
-                ? ReadTime.atLeast(least)
-                : ReadTime.exactly(least);
+        if (unasked.size() == 1 || read.lock().isPresent())
+            return new ReadTime(
+                    checksFreshness ? ReadTime.Choice.FRESH : ReadTime.Choice.NEWEST, least);
+        return new ReadTime(
+                checksFreshness ? ReadTime.Choice.UNCERTAIN : ReadTime.Choice.EXACT, least);
     }
 
     void start() {
@@ -124,12 +135,13 @@ final class MultiShardRead {
         skipped.addAll(part.skipped());
         positions.addAll(part.positions());
         changed |= part.changed();
+        isTableFresh |= part.isTableFresh();
         newest = HybridTime.max(newest, done.stamp());
         if (--unanswered == 0)
             reply(
                     done,
                     new TransactionResult.RowsRead(
-                            rows, part.page(), unread, skipped, changed, positions));
+                            rows, part.page(), unread, skipped, changed, positions, isTableFresh));
         else if (!unasked.isEmpty()) askNext();
     }
 

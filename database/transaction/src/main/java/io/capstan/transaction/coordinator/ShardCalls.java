@@ -129,7 +129,11 @@ final class ShardCalls {
     }
 
     void query(ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
-        call(tag(), shard, Consistency.LINEARIZABLE, TraceContext.NONE, query, then);
+        query(tag(), shard, query, then);
+    }
+
+    void query(RequestTag tag, ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
+        call(tag, shard, Consistency.LINEARIZABLE, TraceContext.NONE, query, then);
     }
 
     /// Sends a part of a client's read, with its level, expiry and trace.

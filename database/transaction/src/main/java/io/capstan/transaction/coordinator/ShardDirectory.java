@@ -23,6 +23,16 @@ public interface ShardDirectory {
     /// outcomes go to the shard that took over.
     boolean isDropped(ShardId shard);
 
+    /// The table with transactions that has this name.
+    default Optional<TableId> tableNamed(String name) {
+        return Optional.empty();
+    }
+
+    /// Whether all nodes understand the requests for fresh snapshots.
+    default boolean hasFreshSnapshots() {
+        return false;
+    }
+
     /// Asks for a newer catalog.
     void refresh();
 }

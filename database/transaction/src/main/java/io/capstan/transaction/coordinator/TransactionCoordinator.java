@@ -49,6 +49,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     private final ShardDirectory directory;
     private final ShardCalls calls;
     private final CommitFinisher finisher;
+    private final FreshTimes freshTimes;
     private final TwoPhaseProtocol twoPhase;
     private final ThreePhaseProtocol threePhase;
     private final List<Runnable> recoveries = new ArrayList<>();
@@ -58,6 +59,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         this.directory = directory;
         calls = new ShardCalls(self, client);
         finisher = new CommitFinisher(calls, directory);
+        freshTimes = new FreshTimes(calls, directory);
         twoPhase = new TwoPhaseProtocol(calls, directory, finisher);
         threePhase = new ThreePhaseProtocol(calls, directory, finisher, twoPhase);
     }
@@ -73,7 +75,8 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     /// hands over the plain requests whose keys a split has divided.
     public static boolean coordinates(Request request) {
         return request.operation() instanceof CommitRequest
-                || request.operation() instanceof TransactionQuery.Read;
+                || request.operation() instanceof TransactionQuery.Read
+                || request.operation() instanceof TransactionQuery.FindFreshTime;
     }
 
     /// In its next step, finds out the outcome of a prepared part.
@@ -101,6 +104,10 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     }
 
     private void start(Request request, int waitsLeft) {
+        if (request.operation() instanceof TransactionQuery.FindFreshTime(List<String> tables)) {
+            freshTimes.find(request, tables);
+            return;
+        }
         Optional<TableId> unknown = unknownTable(request);
         if (unknown.isPresent()) awaitCatalog(request, unknown.get(), waitsLeft);
         else
@@ -114,7 +121,13 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         switch (request.operation()) {
             case CommitRequest commit -> commit(request, commit);
             case TransactionQuery.Read read ->
-                    new MultiShardRead(calls, shardsOf(request), request, read).start();
+                    new MultiShardRead(
+                                    calls,
+                                    shardsOf(request),
+                                    request,
+                                    read,
+                                    directory.hasFreshSnapshots())
+                            .start();
             case Query.Get get ->
                     new DividedGet(
                                     calls,

@@ -132,7 +132,9 @@ public final class Participant {
                     TransactionQuery.PassQueue _,
                     TransactionQuery.HandOverLocks _ ->
                     answer(request, query);
-            case TransactionQuery.FindOutcome _, TransactionQuery.ListActivity _ ->
+            case TransactionQuery.FindOutcome _,
+                    TransactionQuery.FindFreshTime _,
+                    TransactionQuery.ListActivity _ ->
                     context.submit(request);
         }
     }
@@ -225,6 +227,8 @@ public final class Participant {
                 handover.received(part, locks);
                 reply(request, Result.WRITTEN);
             }
+            case TransactionQuery.FindFreshTime _ ->
+                    context.answer(request, snapshotReads.freshTime());
             case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
             case TransactionQuery.ListActivity(boolean showsVotes) ->
                     reply(request, new TransactionResult.Activities(activities(showsVotes)));

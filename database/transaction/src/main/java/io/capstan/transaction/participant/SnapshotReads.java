@@ -1,6 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -12,28 +13,31 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.TimeInterval;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.storage.shard.PartReader;
 import io.capstan.storage.shard.PreparedParts;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.TransactionReader;
+import io.capstan.storage.shard.TransactionStateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// Answers the reads of transactions, once the protocol has applied every entry up to their time.
 ///
-/// A read of the newest rows moves its time up to that of the last applied entry. Every read waits
-/// for the prepared writes that may commit at or before its time.
+/// A read of the newest rows first waits for the prepared writes that it finds, since their commits
+/// may be acknowledged already. Then it moves its time up to that of the last applied entry. Every
+/// read waits for the prepared writes that may commit at or before its time.
 final class SnapshotReads {
-    /// After so many waits a read keeps its time, so that a stream of writers cannot starve it.
-    private static final int MAX_TIME_MOVES = 3;
-
     private final ParticipantContext context;
     private final PreparedWaiters waiters;
 
@@ -65,6 +69,28 @@ final class SnapshotReads {
                 || KeyRanges.within(part.ranges(), part.keys()).equals(part.ranges());
     }
 
+    /// The time of the last applied entry, and who may know of later commits to this shard's rows.
+    Outcome freshTime() {
+        ShardStore store = context.store();
+        return store.refusalOfAll()
+                .orElseGet(() ->
+                        context.done(
+                                new TransactionResult.FreshTime(List.of(), otherDeciders()),
+                                store.appliedStamp()));
+    }
+
+    private List<ShardId> otherDeciders() {
+        TransactionStateMachine state = context.store().transactions();
+        if (state.prepared().isEmpty()) return List.of();
+        Set<ShardId> deciders = new TreeSet<>();
+        for (Attempt attempt : state.prepared().attempts()) {
+            deciders.add(state.prepared().of(attempt).getFirst().decider());
+            state.votes().of(attempt).ifPresent(vote -> deciders.addAll(vote.voters()));
+        }
+        deciders.remove(context.store().shard());
+        return List.copyOf(deciders);
+    }
+
     /// `skipped`: the keys to leave out because others have locked them.
     void read(Request request, TransactionQuery.Read read, List<Bytes> skipped) {
         RowsToRead target =
@@ -79,9 +105,14 @@ final class SnapshotReads {
         private final Request request;
         private final RowsToRead target;
         private final List<Bytes> skipped;
-        private final HybridTime lockSnapshot;
+        private final TransactionQuery.Read read;
+
+        /// The answer says whether the rows differ from those of this time, unless it is zero.
+        private final HybridTime snapshot;
+
+        private final HybridTime appliedAtArrival = context.store().appliedStamp();
         private HybridTime time;
-        private int movesLeft;
+        private boolean mayMove;
 
         PendingRead(
                 Request request,
@@ -91,17 +122,44 @@ final class SnapshotReads {
             this.request = request;
             this.target = target;
             this.skipped = skipped;
-            lockSnapshot = read.lock().map(LockRequest::snapshot).orElse(HybridTime.ZERO);
+            this.read = read;
             time = read.time().time();
-            // A lock keeps new writers away, and must return the newest rows.
-            int moves = read.lock().isPresent() ? Integer.MAX_VALUE : MAX_TIME_MOVES;
-            movesLeft = read.time().isExact() ? 0 : moves;
+            snapshot =
+                    isUncertain()
+                            ? time
+                            : read.lock().map(LockRequest::snapshot).orElse(HybridTime.ZERO);
+            mayMove = !read.time().isExact();
+        }
+
+        private boolean isUncertain() {
+            return read.time().choice() == ReadTime.Choice.UNCERTAIN && read.lock().isEmpty();
+        }
+
+        /// No commit from before an uncertain time was chosen can be later than the clocks allow.
+        private HybridTime withinUncertainty(HybridTime applied) {
+            if (!isUncertain()) return applied;
+            TimeInterval wall = context.now().wall();
+            HybridTime end =
+                    snapshot.plusMillis(Participant.latestStampMillis(wall) - wall.millis() + 1);
+            return applied.isAfter(end) ? end : applied;
+        }
+
+        /// Only a lock moves its time more than once: it must return the newest rows, and it keeps
+        /// new writers away. Any other read could be starved by them.
+        private Optional<Attempt> moveTime() {
+            if (mayMove) {
+                Optional<Attempt> earlier =
+                        preparedWriter(target, withinUncertainty(appliedAtArrival));
+                if (earlier.isPresent()) return earlier;
+                time = HybridTime.max(time, withinUncertainty(context.store().appliedStamp()));
+                mayMove = read.lock().isPresent();
+            }
+            return preparedWriter(target, time);
         }
 
         @Override
         public void run() {
-            if (movesLeft-- > 0) time = HybridTime.max(time, context.store().appliedStamp());
-            Optional<Attempt> blocker = preparedWriter(target, time);
+            Optional<Attempt> blocker = moveTime();
             if (blocker.isPresent()) waiters.add(blocker.get(), request, this);
             else
                 obstacle()
@@ -196,9 +254,9 @@ final class SnapshotReads {
         }
 
         private boolean differsFromSnapshot(List<KeyRead> keys, List<PageRead> pages) {
-            if (lockSnapshot.equals(HybridTime.ZERO)) return false;
-            return !isReadable(lockSnapshot)
-                    || context.store().readerAt(lockSnapshot).firstChange(keys, pages).isPresent();
+            if (snapshot.equals(HybridTime.ZERO) || snapshot.equals(time)) return false;
+            return !isReadable(snapshot)
+                    || context.store().readerAt(snapshot).firstChange(keys, pages).isPresent();
         }
 
         private Outcome answer(
@@ -208,8 +266,16 @@ final class SnapshotReads {
                             new TransactionResult.ShardPosition(
                                     context.store().shard(), context.position()));
             return context.done(
-                    new TransactionResult.RowsRead(rows, page, unread, skipped, changed, here),
-                    time);
+                    new TransactionResult.RowsRead(
+                            rows, page, unread, skipped, changed, here, isTableFresh()),
+                    isUncertain() && !changed ? snapshot : time);
+        }
+
+        private boolean isTableFresh() {
+            return read.time().choice() == ReadTime.Choice.FRESH
+                    && context.store().descriptor().range().equals(KeyRange.ALL)
+                    && !context.store().appliedStamp().isAfter(time)
+                    && otherDeciders().isEmpty();
         }
     }
 

@@ -1,9 +1,11 @@
 package io.capstan.client.net;
 
+import io.capstan.core.Internal;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RetryAfter;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A request that did not succeed. `isUnknown`: it may or may not have taken effect; else it
@@ -50,5 +52,11 @@ public final class CapstanException extends RuntimeException {
 
     public boolean isUnknown() {
         return code.isEmpty();
+    }
+
+    /// Whether it reports exactly this refusal.
+    @Internal
+    public boolean is(Outcome.Refused refusal) {
+        return Objects.equals(getMessage(), of(refusal).getMessage());
     }
 }

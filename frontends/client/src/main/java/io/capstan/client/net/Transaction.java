@@ -7,6 +7,7 @@ import io.capstan.client.transaction.LockedRows;
 import io.capstan.client.transaction.PendingPart;
 import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
+import io.capstan.client.transaction.SnapshotFreshness;
 import io.capstan.client.transaction.SnapshotInUse;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.WaitGroup;
@@ -282,6 +283,26 @@ public final class Transaction implements AutoCloseable {
     /// calls, each read has its own.
     public void beginStatement() {
         port.run(core::beginStatement);
+    }
+
+    @Internal
+    public void wantFresh(SnapshotFreshness freshness) {
+        port.run(() -> core.wantFresh(freshness));
+    }
+
+    @Internal
+    public boolean hasUnsettledSnapshot() {
+        return port.call(core::hasUnsettledSnapshot);
+    }
+
+    @Internal
+    public CompletionStage<?> settleSnapshotAsync() {
+        return port.start(core::settleSnapshot);
+    }
+
+    @Internal
+    public void forgetUnsettledReads() {
+        port.run(core::forgetUnsettledReads);
     }
 
     /// Under READ COMMITTED, keeps the statement's snapshot while others begin inside it.

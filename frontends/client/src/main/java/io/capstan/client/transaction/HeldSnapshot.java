@@ -12,7 +12,14 @@ public final class HeldSnapshot {
     /// The oldest snapshot of the statements around it, or zero.
     final HybridTime oldestAround;
 
-    HeldSnapshot(HybridTime time, boolean usedCommitWait, HybridTime oldestAround) {
+    final Uncertainty uncertainty;
+
+    HeldSnapshot(
+            HybridTime time,
+            boolean usedCommitWait,
+            HybridTime oldestAround,
+            Uncertainty uncertainty) {
+        this.uncertainty = uncertainty;
         this.time = time;
         this.usedCommitWait = usedCommitWait;
         this.oldestAround = oldestAround;

@@ -49,16 +49,18 @@ public final class PendingPart {
                                 Optional.empty(),
                                 false);
         RowsToRead.Part asked = reads.checksPages() ? part.checked() : part;
-        return snapshot.map(unused -> new PendingPart(requests, reads, table, asked));
+        return snapshot.then(unused -> reads.fresh.settle())
+                .map(unused -> new PendingPart(requests, reads, table, asked));
     }
 
     /// Empty if the snapshot has moved since the start. `needsLocks`: only pages can lock a shard.
+    /// Only they can check their freshness, too.
     AsyncResult<Optional<PartRead>> take(boolean needsLocks) {
         if (!reads.useSnapshot() || !reads.snapshot().equals(time))
             return AsyncResult.of(Optional.empty());
         return answer.map(outcome ->
                 Optional.of(
-                        needsLocks || isTooEarly(outcome)
+                        needsLocks || isTooEarly(outcome) || !reads.fresh.isFresh(table.table.id())
                                 ? PartRead.declined(part.keys(), part.span())
                                 : accept((PartRead) reads.done(outcome).result())));
     }

@@ -113,6 +113,26 @@ public final class TransactionCore {
         reads.beginStatement();
     }
 
+    /// It has no effect on snapshots of the past.
+    public void wantFresh(SnapshotFreshness freshness) {
+        if (requests.options.staleness().isZero()) reads.fresh.want(freshness);
+    }
+
+    /// Whether a later read could [find the snapshot stale][TransactionFailure#STALE_SNAPSHOT].
+    public boolean hasUnsettledSnapshot() {
+        return reads.fresh.mayFail();
+    }
+
+    /// Finds that out now.
+    public AsyncResult<Nothing> settleSnapshot() {
+        return step(reads.fresh::settle);
+    }
+
+    /// Lets an unsettled snapshot move forward, whatever it has read so far.
+    public void forgetUnsettledReads() {
+        reads.fresh.uncertainty.forgetReads();
+    }
+
     public HeldSnapshot holdSnapshot() {
         if (requests.options.isolation() != Isolation.READ_COMMITTED)
             throw new TransactionFailure(

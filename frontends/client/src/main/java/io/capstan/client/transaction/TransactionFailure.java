@@ -7,6 +7,12 @@ import io.capstan.core.request.Outcome;
 public final class TransactionFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /// The statement must begin again, and its transaction can go on. See [SnapshotFreshness].
+    public static final Outcome.Refused STALE_SNAPSHOT =
+            new Outcome.Refused(
+                    ErrorCode.LEVEL_UNPROVEN,
+                    "the snapshot may lack an earlier commit, and rows that it has read have changed since");
+
     private final transient Outcome outcome;
 
     TransactionFailure(Outcome outcome) {
@@ -20,6 +26,10 @@ public final class TransactionFailure extends RuntimeException {
 
     TransactionFailure(ErrorCode code, String message) {
         this(new Outcome.Refused(code, message));
+    }
+
+    static TransactionFailure staleSnapshot() {
+        return new TransactionFailure(STALE_SNAPSHOT);
     }
 
     public Outcome outcome() {

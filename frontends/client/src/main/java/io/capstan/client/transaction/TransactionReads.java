@@ -60,6 +60,7 @@ final class TransactionReads {
     private boolean readsAtSnapshot;
 
     final SnapshotInUse inUse = new SnapshotInUse();
+    final FreshReads fresh;
 
     /// Whether the program marks its statements. A lock then leaves their snapshot where it is.
     boolean hasStatements;
@@ -70,6 +71,7 @@ final class TransactionReads {
         this.buffer = buffer;
         this.locks = locks;
         options = requests.options;
+        fresh = new FreshReads(requests, this);
         if (options.staleness().isPositive())
             snapshot =
                     HybridTime.ofMillis(
@@ -80,6 +82,7 @@ final class TransactionReads {
     }
 
     void pin(HybridTime time) {
+        fresh.want(null);
         snapshot = time;
         snapshotUsedCommitWait = true;
     }
@@ -102,7 +105,7 @@ final class TransactionReads {
                 || (requests.touchedCommitWaitTable && options.staleness().isZero());
     }
 
-    private boolean isReadCommitted() {
+    boolean isReadCommitted() {
         return options.isolation() == Isolation.READ_COMMITTED;
     }
 
@@ -112,18 +115,23 @@ final class TransactionReads {
     }
 
     void beginStatement() {
-        if (isReadCommitted() && options.staleness().isZero()) snapshot = HybridTime.ZERO;
+        if (isReadCommitted() && options.staleness().isZero()) {
+            snapshot = HybridTime.ZERO;
+            fresh.uncertainty = new Uncertainty();
+        }
         publishSnapshot();
     }
 
     HeldSnapshot hold() {
-        HeldSnapshot held = new HeldSnapshot(snapshot, snapshotUsedCommitWait, oldestHeld);
+        HeldSnapshot held =
+                new HeldSnapshot(snapshot, snapshotUsedCommitWait, oldestHeld, fresh.uncertainty);
         if (oldestHeld.equals(HybridTime.ZERO)) oldestHeld = snapshot;
         return held;
     }
 
     void resume(HeldSnapshot held) {
         snapshot = held.time;
+        fresh.uncertainty = held.uncertainty;
         snapshotUsedCommitWait = held.usedCommitWait;
         oldestHeld = held.oldestAround;
         publishSnapshot();
@@ -315,49 +323,55 @@ final class TransactionReads {
             RowsToRead target,
             Optional<Locking> locking,
             Consumer<RowsRead> remember) {
+        if (fresh.mustSettleBefore(table.table, locking.isPresent()))
+            return fresh.settle().then(unused -> read(table, target, locking, remember));
         readsAtSnapshot |= locking.isEmpty() || !isReadCommitted();
         publishSnapshot();
         TableId id = table.table.id();
         boolean waits = usesCommitWait();
         boolean keepsSnapshot = hasSnapshot() && (snapshotUsedCommitWait || !waits);
         ReadTime newest =
-                new ReadTime(
-                        waits && !keepsSnapshot
-                                ? ReadTime.Choice.LATEST_POSSIBLE
-                                : ReadTime.Choice.NEWEST,
-                        latestRead);
-        AsyncResult<Outcome> answer =
+                keepsSnapshot
+                        ? ReadTime.atLeast(latestRead)
+                        : waits
+                                ? new ReadTime(ReadTime.Choice.LATEST_POSSIBLE, latestRead)
+                                : fresh.first(id, latestRead);
+        AsyncResult<Outcome.Done> answer =
                 locking.isPresent()
                         ? locks.lock(
-                                id,
-                                target,
-                                newest,
-                                locking.get().mode(),
-                                locking.get().policy(),
-                                keepsStatementSnapshot() ? HybridTime.ZERO : snapshot)
-                        : requests.read(
-                                id,
-                                new TransactionQuery.Read(
+                                        id,
                                         target,
-                                        keepsSnapshot ? ReadTime.exactly(snapshot) : newest,
-                                        Optional.empty()));
-        return answer.map(this::done)
-                .then(done -> {
-                    RowsRead read = (RowsRead) done.result();
-                    if (!hasSnapshot()) publish(done.stamp());
-                    // Each shard answers a lock at a time of its own.
-                    boolean hasOtherTimes =
-                            buffer.hasReads()
-                                    || (locking.isPresent() && read.positions().size() > 1);
-                    remember.accept(read);
-                    if (keepsSnapshot && keepsStatementSnapshot()) return AsyncResult.of(read);
-                    if (keepsSnapshot && !read.changed()) return AsyncResult.of(read);
-                    snapshot = done.stamp();
-                    snapshotUsedCommitWait = waits;
-                    return hasOtherTimes && !isReadCommitted()
-                            ? recheck().map(unused -> read)
-                            : AsyncResult.of(read);
-                });
+                                        newest,
+                                        locking.get().mode(),
+                                        locking.get().policy(),
+                                        keepsStatementSnapshot() ? HybridTime.ZERO : snapshot)
+                                .map(this::done)
+                        : fresh.read(
+                                table.table,
+                                target,
+                                keepsSnapshot ? ReadTime.exactly(snapshot) : newest);
+        return answer.then(done -> {
+            RowsRead read = (RowsRead) done.result();
+            if (locking.isPresent()) fresh.chosenBy(table.table, read);
+            if (!hasSnapshot()) publish(done.stamp());
+            // Each shard answers a lock at a time of its own.
+            boolean hasOtherTimes =
+                    buffer.hasReads() || (locking.isPresent() && read.positions().size() > 1);
+            remember.accept(read);
+            if (keepsSnapshot && keepsStatementSnapshot()) return AsyncResult.of(read);
+            if (keepsSnapshot && !read.changed()) return AsyncResult.of(read);
+            snapshot = done.stamp();
+            snapshotUsedCommitWait = waits;
+            return hasOtherTimes && !isReadCommitted()
+                    ? recheck().map(unused -> read)
+                    : AsyncResult.of(read);
+        });
+    }
+
+    /// Under READ COMMITTED the caller has checked the statement's reads.
+    AsyncResult<Nothing> moveSnapshot(HybridTime later) {
+        snapshot = later;
+        return isReadCommitted() ? AsyncResult.done() : recheck();
     }
 
     /// Checks that everything read so far is the same in the new snapshot. Whatever prevents that
@@ -379,17 +393,24 @@ final class TransactionReads {
     }
 
     private AsyncResult<Nothing> recheck(CommitRequest.TablePart part) {
-        RowsToRead target = new RowsToRead.Recheck(part.rows().keyReads(), part.rows().pageReads());
-        return requests.read(
-                        part.table(),
-                        new TransactionQuery.Read(
-                                target, ReadTime.exactly(snapshot), Optional.empty()))
-                .map(outcome -> {
-                    if (outcome instanceof Outcome.Done done
-                            && done.result() instanceof RowsRead read
-                            && !read.changed()) return Nothing.NOTHING;
-                    throw conflict("a row");
+        var earlier = new RowsToRead.Recheck(part.rows().keyReads(), part.rows().pageReads());
+        return isSameAt(snapshot, part.table(), earlier)
+                .map(isSame -> {
+                    if (!isSame) throw conflict("a row");
+                    return Nothing.NOTHING;
                 });
+    }
+
+    /// False also if a shard does not answer.
+    AsyncResult<Boolean> isSameAt(HybridTime time, TableId table, RowsToRead.Recheck earlier) {
+        return requests.read(
+                        table,
+                        new TransactionQuery.Read(
+                                earlier, ReadTime.exactly(time), Optional.empty()))
+                .map(outcome ->
+                        outcome instanceof Outcome.Done done
+                                && done.result() instanceof RowsRead read
+                                && !read.changed());
     }
 
     Outcome.Done done(Outcome outcome) {

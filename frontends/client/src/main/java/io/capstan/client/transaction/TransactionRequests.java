@@ -91,6 +91,10 @@ final class TransactionRequests {
                 read);
     }
 
+    AsyncResult<Outcome> findFreshTime(List<String> tables) {
+        return send(NO_TABLE, Consistency.LINEARIZABLE, new TransactionQuery.FindFreshTime(tables));
+    }
+
     AsyncResult<Outcome> commit(CommitRequest commit) {
         return send(
                 commit.tables().isEmpty() ? NO_TABLE : commit.tables().getFirst().table(),

@@ -6,6 +6,7 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.activity.LockGroup.Status;
 import io.capstan.sql.activity.SessionReport.Wait;
+import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
@@ -88,6 +89,11 @@ final class TrackedTransaction implements KvTransaction {
     @Override
     public KvLocks locks() {
         return store.locks();
+    }
+
+    @Override
+    public KvFreshness freshness() {
+        return store.freshness();
     }
 
     @Override

@@ -456,6 +456,7 @@ final class BindingState {
                 parameters.finish(),
                 List.copyOf(relations.values()),
                 locksRows,
+                volatileCalls > 0,
                 modifications,
                 slots.count(),
                 needs.all(),

@@ -22,6 +22,7 @@ public final class BoundStatement {
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
     private final boolean locksRows;
+    private final boolean isVolatile;
     private final boolean namesUserTypes;
     private final WritesInWith modifications;
     private final int slotCount;
@@ -32,6 +33,7 @@ public final class BoundStatement {
             List<SqlType> parameterTypes,
             List<Relation> relations,
             boolean locksRows,
+            boolean isVolatile,
             WritesInWith modifications,
             int slotCount,
             List<Need> needs,
@@ -49,6 +51,7 @@ public final class BoundStatement {
         this.parameterTypes = parameterTypes;
         this.relations = relations;
         this.locksRows = locksRows;
+        this.isVolatile = isVolatile;
         this.modifications = modifications;
         this.slotCount = slotCount;
     }
@@ -73,6 +76,11 @@ public final class BoundStatement {
     /// Whether it contains FOR UPDATE or FOR SHARE.
     public boolean locksRows() {
         return locksRows;
+    }
+
+    /// Whether it calls a volatile function or locks rows.
+    public boolean isVolatile() {
+        return isVolatile;
     }
 
     public boolean callsRoutines() {

@@ -119,18 +119,20 @@ final class NestedStatements {
         long cursors = state.cursors().savepoint();
         int notices = context.routineNotices().position();
         boolean wasRepeatable = context.beginRepeatablePart();
+        boolean outerMayRestart = transaction.store().freshness().isRestartAllowed();
         try {
             for (int attempt = 1; ; attempt++) {
                 KvException outdated = null;
+                transaction.allowRestart(attempt == 1 && mayRepeat(attempt, rows));
                 try {
                     return verifiedAttempt(statement, frame, maxRows, rows);
                 } catch (StatementRestart restart) {
                     if (!mayRepeat(attempt, rows))
                         throw wasRepeatable ? restart : StatementRestart.refusal();
                 } catch (KvException failure) {
-                    if (failure.kind() != KvException.Kind.EXPECTATION_FAILED
-                            || !mayRepeat(attempt, rows)) throw failure;
-                    outdated = failure;
+                    if (!mayRepeat(attempt, rows)) throw failure;
+                    if (failure.kind() == KvException.Kind.EXPECTATION_FAILED) outdated = failure;
+                    else if (failure.kind() != KvException.Kind.STALE_SNAPSHOT) throw failure;
                 }
                 state.cursors().rollbackTo(cursors);
                 state.deferredChecks().rollbackTo(checks);
@@ -141,7 +143,8 @@ final class NestedStatements {
                 transaction.beginNestedStatement();
             }
         } finally {
-            if (!wasRepeatable) context.forbidRepetition();
+            context.endRepeatablePart(wasRepeatable);
+            transaction.allowRestart(outerMayRestart && context.isRepeatable());
         }
     }
 

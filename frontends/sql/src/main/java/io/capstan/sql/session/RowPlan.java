@@ -11,6 +11,7 @@ import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
@@ -28,6 +29,11 @@ final class RowPlan implements Plan {
     private record Reading(QueryPlan plan) implements Body {}
 
     private record Writing(DmlPlan plan) implements Body {}
+
+    private static final long ALL_ROWS = Long.MAX_VALUE;
+
+    /// What a cursor reads. Its next row may be costly and never fetched.
+    private static final long SOME_ROWS = Integer.MAX_VALUE;
 
     private final SessionContext context;
     private final Body body;
@@ -150,15 +156,16 @@ final class RowPlan implements Plan {
         if (!bound.locksRows()
                 || bound.modifies()
                 || maxRows >= Integer.MAX_VALUE
-                || !(body instanceof Reading(QueryPlan plan))) return run(parameters);
+                || !(body instanceof Reading(QueryPlan plan)))
+            return run(start(parameters), maxRows);
         Execution execution = start(parameters);
-        return query(plan, plan.openFirst((int) maxRows, execution), execution);
+        return query(plan, plan.openFirst((int) maxRows, execution), execution, maxRows);
     }
 
     /// Where it can, the result locks a row only when that is fetched.
     StatementResult runAsCursor(@Nullable Object[] parameters) {
         if (!bound.locksRows() || callsRoutines() || !(body instanceof Reading(QueryPlan plan)))
-            return run(parameters);
+            return run(start(parameters), SOME_ROWS);
         Execution execution = start(parameters);
         StatementResult result =
                 LockedRows.of(plan)
@@ -171,8 +178,12 @@ final class RowPlan implements Plan {
     }
 
     StatementResult run(Execution execution) {
+        return run(execution, ALL_ROWS);
+    }
+
+    private StatementResult run(Execution execution, long maxRows) {
         return switch (body) {
-            case Reading(QueryPlan plan) -> query(plan, plan.open(execution), execution);
+            case Reading(QueryPlan plan) -> query(plan, plan.open(execution), execution, maxRows);
             case Writing(DmlPlan plan) -> modify(plan, execution);
         };
     }
@@ -208,7 +219,8 @@ final class RowPlan implements Plan {
         };
     }
 
-    private StatementResult query(QueryPlan plan, RowCursor rows, Execution execution) {
+    private StatementResult query(
+            QueryPlan plan, RowCursor rows, Execution execution, long maxRows) {
         LockedRows locked = bound.locksRows() ? LockedRows.of(plan) : LockedRows.NONE;
         StatementResult result = StatementResult.counting("SELECT", locked.track(rows, execution));
         context.accounting().computes(result);
@@ -222,8 +234,18 @@ final class RowPlan implements Plan {
             result.holdAll(context.memoryLimitBytes());
         }
         if (usesRelations() || context.functionUsedCatalog()) context.transaction().verifyCatalog();
+        if (result.isComputing() && maxRows > 1) prepareToStream(result, maxRows != SOME_ROWS);
         context.state().cursors().setRunning(result);
         return result;
+    }
+
+    /// Once a row has left, the statement cannot start again with a fresher snapshot. A result that
+    /// is complete by then saves the round trip that rules this out.
+    private void prepareToStream(StatementResult result, boolean mayComputeAhead) {
+        KvFreshness freshness = context.transaction().store().freshness();
+        if (mayComputeAhead && !bound.isVolatile() && !callsRoutines())
+            result.computeAhead(freshness::isUnsettled);
+        if (result.isComputing()) freshness.settle();
     }
 
     private StatementResult modify(DmlPlan plan, Execution execution) {

@@ -279,7 +279,14 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     /// The running statement is about to do something that no rollback undoes.
     void forbidRepetition() {
+        SqlTransaction open = state.started();
+        if (open != null) open.store().freshness().settle();
         repeatable = false;
+    }
+
+    /// Ends what [#beginRepeatablePart] has begun, with its result.
+    void endRepeatablePart(boolean before) {
+        repeatable &= before;
     }
 
     /// Starts work that can be repeated by itself. Returns whether the statement so far can.

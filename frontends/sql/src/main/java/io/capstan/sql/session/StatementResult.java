@@ -9,6 +9,7 @@ import io.capstan.sql.type.Values;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,11 @@ final class StatementResult {
 
     /// Further rows that wait for their reader go to a temporary file.
     private static final long MAX_HELD_BYTES = 8 << 20;
+
+    /// The most that is computed before its reader asks for it, in the hope that it is all.
+    private static final int MAX_ROWS_AHEAD = 256;
+
+    private static final long MAX_BYTES_AHEAD = 1 << 20;
 
     private final Deque<@Nullable Object[]> buffered = new ArrayDeque<>();
     private final String tag;
@@ -120,6 +126,21 @@ final class StatementResult {
     /// Lets [#bufferAll] fail if the node has no room.
     void chargeTo(StatementMemory statement) {
         memory = statement;
+    }
+
+    /// Computes a few more rows while the condition holds. The reader gets an error only when it
+    /// reaches that row.
+    void computeAhead(BooleanSupplier isWorthIt) {
+        try {
+            while (source != null
+                    && buffered.size() < MAX_ROWS_AHEAD
+                    && bufferedBytes < MAX_BYTES_AHEAD
+                    && isWorthIt.getAsBoolean()) {
+                var _ = bufferOne();
+            }
+        } catch (SqlException error) {
+            failRest(() -> error);
+        }
     }
 
     /// Computes all remaining rows now.

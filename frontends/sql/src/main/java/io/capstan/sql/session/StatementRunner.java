@@ -5,13 +5,14 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.DeferredChecks;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// Runs a statement in the session's transaction, and repeats it while the client cannot notice.
 ///
 /// | failure | what is repeated |
 /// | --- | --- |
-/// | outdated catalog, fenced table, vanished row | the statement |
+/// | outdated catalog, fenced table, vanished row, stale snapshot | the statement |
 /// | conflict in the first statement outside a block | the transaction |
 /// | deadlock or locked table in the first statement of a block | the transaction |
 /// | any other | nothing |
@@ -131,12 +132,14 @@ final class StatementRunner {
         boolean first = begun.first();
         SqlTransaction transaction = begun.transaction();
         SqlTransaction.Savepoint before = begun.before();
+        boolean wasStale = false;
         for (int attempt = 1, restarts = 0; ; ) {
             if (attempt > 1 || restarts > 0) {
                 state.cursors().rollbackTo(begun.cursors());
                 state.advisoryLocks().undoStatement();
                 transaction = state.start(begun.mode());
                 before = transaction.beginStatement(state.isInBlock());
+                transaction.allowRestart(!wasStale && attempt < MAX_ATTEMPTS);
                 context.beginAttempt(restarts < MAX_RESTARTS);
             }
             try {
@@ -151,7 +154,10 @@ final class StatementRunner {
                     throw failure;
                 state.cursors().abandonRunning();
                 state.deferredChecks().rollbackTo(begun.checks());
-                if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
+                if (failure.kind() == KvException.Kind.STALE_SNAPSHOT) {
+                    wasStale = true;
+                    transaction.rollbackTo(before);
+                } else if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
                     recover(transaction, before, first);
                 else if (first
                         && (!state.isInBlock()
@@ -186,7 +192,12 @@ final class StatementRunner {
     private void recover(
             SqlTransaction transaction, SqlTransaction.Savepoint before, boolean first) {
         try {
+            List<String> covered = transaction.readableKeyspaces();
             transaction.recover(before);
+            // Above READ COMMITTED, only a new transaction has a snapshot that is fresh there too.
+            if (first
+                    && !transaction.canRestartStatement()
+                    && !covered.containsAll(transaction.readableKeyspaces())) state.abandonStore();
         } catch (KvException failure) {
             if (!first || !failure.isConflict()) throw failure;
             state.abandonStore();

@@ -56,7 +56,8 @@ final class StoreErrors {
 
     private static SqlState state(KvException.Kind kind) {
         return switch (kind) {
-            case SERIALIZATION, EXPECTATION_FAILED -> SqlState.SERIALIZATION_FAILURE;
+            case SERIALIZATION, EXPECTATION_FAILED, STALE_SNAPSHOT ->
+                    SqlState.SERIALIZATION_FAILURE;
             case DEADLOCK -> SqlState.DEADLOCK_DETECTED;
             case LOCK_NOT_AVAILABLE -> SqlState.LOCK_NOT_AVAILABLE;
             case UNKNOWN_COMMIT -> SqlState.TRANSACTION_RESOLUTION_UNKNOWN;

@@ -19,6 +19,8 @@ public final class KvException extends RuntimeException {
         RATE_LIMITED,
         DISK_FULL,
         EXPECTATION_FAILED,
+        /// See [KvFreshness].
+        STALE_SNAPSHOT,
         SNAPSHOT_TOO_OLD,
         UNSUPPORTED
     }
@@ -38,6 +40,7 @@ public final class KvException extends RuntimeException {
     public boolean isConflict() {
         return kind == Kind.SERIALIZATION
                 || kind == Kind.DEADLOCK
+                || kind == Kind.STALE_SNAPSHOT
                 || kind == Kind.EXPECTATION_FAILED;
     }
 

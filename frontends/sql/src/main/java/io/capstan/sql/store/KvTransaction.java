@@ -108,6 +108,10 @@ public interface KvTransaction {
 
     KvLocks locks();
 
+    default KvFreshness freshness() {
+        return KvFreshness.NONE;
+    }
+
     /// Buffers a write. The value can be empty.
     void put(String keyspace, Bytes key, Bytes value);
 

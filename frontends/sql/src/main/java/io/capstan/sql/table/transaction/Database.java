@@ -47,6 +47,7 @@ public final class Database {
     private final LongSupplier unixMicros;
     private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
     private final TemporaryObjects temporary = new TemporaryObjects();
+    final ReadableKeyspaces readable;
     private long publishedVersion = -1;
     private boolean allowsParallelChanges;
     private int nextId;
@@ -61,6 +62,7 @@ public final class Database {
         this.store = store;
         this.name = name;
         this.keyspace = KeyspaceNames.ofDatabase(name);
+        this.readable = new ReadableKeyspaces(keyspace);
         this.cache = cache;
         this.waitLimit = waitLimit;
         this.unixMicros = unixMicros;

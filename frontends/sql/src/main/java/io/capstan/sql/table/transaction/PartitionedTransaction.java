@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvPendingPart;
@@ -116,6 +117,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     @Override
     public KvLocks locks() {
         return store.locks();
+    }
+
+    @Override
+    public KvFreshness freshness() {
+        return store.freshness();
     }
 
     @Override

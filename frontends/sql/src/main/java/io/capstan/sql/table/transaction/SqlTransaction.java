@@ -100,6 +100,18 @@ public final class SqlTransaction {
         this.catalogLock = new CatalogLock(database, store);
         this.dependencies = new TableDependencies(database, checks, tableLocks);
         this.reads = new StatementReads(database.waitLimit());
+        store.freshness().cover(this::readableKeyspaces);
+    }
+
+    /// Those in which its snapshots are fresh.
+    public List<String> readableKeyspaces() {
+        return database.readable.with(permanentCatalog());
+    }
+
+    /// Whether the present statement would start again after a stale snapshot. Schema changes do
+    /// not, because they load rows outside the transaction.
+    public void allowRestart(boolean isAllowed) {
+        store.freshness().allowRestart(isAllowed && schemaChange == null);
     }
 
     /// A read-only transaction that sees the catalog and the rows of an earlier time.
@@ -173,6 +185,7 @@ public final class SqlTransaction {
         checks.beginStatement();
         quorumRows.clear();
         store.beginStatement();
+        allowRestart(true);
         followOtherSchemaChanges();
         return new Savepoint(this);
     }
@@ -217,6 +230,7 @@ public final class SqlTransaction {
     public Optional<Runnable> holdSnapshot(StatementView view) {
         if (isolation != Isolation.READ_COMMITTED) return Optional.empty();
         verifyCatalogVersion();
+        store.freshness().settle();
         KvSnapshot held = store.holdSnapshot().orElse(null);
         if (held == null) return Optional.empty();
         view.readFrom(held);
@@ -234,6 +248,7 @@ public final class SqlTransaction {
     public boolean tolerateNewerCatalog(Savepoint beforeStatement) {
         rollbackTo(beforeStatement);
         store.beginStatement();
+        store.freshness().pause();
         return tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
     }
 
@@ -313,7 +328,12 @@ public final class SqlTransaction {
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
     /// the table, that keeps its writers out, and may move the snapshot.
     public void useRows(TableDefinition table) {
-        usedTableOids.add(table.oid());
+        Keyspace keyspace = table.storage().keyspace();
+        if (usedTableOids.add(table.oid())
+                && keyspace.transactional()
+                && !table.storage().isTemporary()
+                && !KeyspaceNames.belongsToSql(keyspace.name()))
+            database.readable.add(keyspace.name());
         if (schemaChange != null) schemaChange.excludeWritersIfChanged(table.oid(), catalog());
     }
 
@@ -564,6 +584,7 @@ public final class SqlTransaction {
         reads.clear();
         rollbackTo(beforeStatement);
         store.beginStatement();
+        store.freshness().pause();
         if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
         if (!guessed) dependencies.awaitFences(suspects, committed);
     }
@@ -615,6 +636,7 @@ public final class SqlTransaction {
     /// Waits for the schema changes that cannot run beside this one, and switches to the newest
     /// catalog.
     public SchemaChange lockCatalog() {
+        allowRestart(false);
         adopt(catalogLock.acquire(statementAdmitsOthers && isolation == Isolation.READ_COMMITTED));
         if (schemaChange == null) {
             database.beginSchemaChange(committed);
@@ -679,6 +701,7 @@ public final class SqlTransaction {
 
     /// After a failure, the caller rolls back.
     public void commit(Supplier<CommitProtocol> protocol) {
+        store.freshness().pause();
         if (writesOrLocks()) store.useCommitProtocol(protocol.get());
         if (inBlock && isolation == Isolation.READ_COMMITTED)
             dependencies.passSharedFences(committed, store);

@@ -1,0 +1,64 @@
+package io.capstan.core.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The bytes of the requests and answers for fresh snapshots, which cluster version 14 adds.
+class FreshnessMessagesTest {
+    @Test
+    void theBytesOfRequestsStayTheSame() {
+        assertThat(
+                        Stream.of(
+                                        new TransactionQuery.FindFreshTime(List.of("t")),
+                                        read(ReadTime.Choice.FRESH),
+                                        read(ReadTime.Choice.UNCERTAIN))
+                                .map(query -> hex(TransactionQueryCodec.INSTANCE, query)))
+                .containsExactly(
+                        "19010174", "01010003000000000000000700", "01010004000000000000000700");
+    }
+
+    @Test
+    void theBytesOfAnswersStayTheSame() {
+        assertThat(
+                        Stream.of(
+                                        new TransactionResult.FreshTime(
+                                                List.of(new TableId(5)), List.of(new ShardId(6))),
+                                        new TransactionResult.RowsRead(
+                                                List.of(),
+                                                Optional.empty(),
+                                                List.of(),
+                                                List.of(),
+                                                false,
+                                                List.of(),
+                                                true))
+                                .map(result -> hex(TransactionResultCodec.INSTANCE, result)))
+                .containsExactly("150105010000000000000006", "14000000000000");
+    }
+
+    private static TransactionQuery read(ReadTime.Choice choice) {
+        return new TransactionQuery.Read(
+                new RowsToRead.Keys(List.of()),
+                new ReadTime(choice, new HybridTime(7)),
+                Optional.empty());
+    }
+
+    private static <T> String hex(Codec<T> codec, T value) {
+        var out = new WireWriter();
+        codec.write(value, out);
+        Bytes bytes = out.take();
+        assertThat(codec.read(new WireReader(bytes))).isEqualTo(value);
+        return bytes.hex();
+    }
+}

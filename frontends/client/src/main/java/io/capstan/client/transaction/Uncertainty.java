@@ -1,0 +1,74 @@
+package io.capstan.client.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.TransactionResult.RowsRead;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.RowsToRead;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What is known of the [SnapshotFreshness] of one snapshot.
+///
+/// Until the snapshot is *settled*, its time may have to move forward. That is invisible if the
+/// rows that it has read are the same at the later time, so these reads are kept.
+final class Uncertainty {
+    /// Before a further read the snapshot is settled, which bounds the work that a restart repeats.
+    private static final int MAX_READS = 16;
+
+    /// One request, in the form in which it is checked again.
+    record Check(TableId table, RowsToRead.Recheck rows) {}
+
+    private final List<TableId> freshTables = new ArrayList<>(1);
+    private final List<Check> reads = new ArrayList<>(0);
+    private boolean isSettled;
+
+    boolean isSettled() {
+        return isSettled;
+    }
+
+    boolean isFull() {
+        return reads.size() >= MAX_READS;
+    }
+
+    /// Whether the time is known to include all earlier commits to the table.
+    boolean isFresh(TableId table) {
+        return freshTables.contains(table);
+    }
+
+    void addFresh(TableId table) {
+        freshTables.add(table);
+    }
+
+    void settle(List<TableId> tables) {
+        freshTables.addAll(tables);
+        isSettled = true;
+        reads.clear();
+    }
+
+    void remember(TableId table, RowsToRead target, RowsRead answer) {
+        if (!isSettled) reads.add(new Check(table, recheckOf(target, answer)));
+    }
+
+    List<Check> reads() {
+        return List.copyOf(reads);
+    }
+
+    void forgetReads() {
+        reads.clear();
+    }
+
+    private static RowsToRead.Recheck recheckOf(RowsToRead target, RowsRead answer) {
+        if (!(target instanceof RowsToRead.Keys asked))
+            return new RowsToRead.Recheck(List.of(), answer.page().stream().toList());
+        Map<Bytes, KeyRead> versions = new LinkedHashMap<>();
+        asked.keys().forEach(key -> versions.put(key, new KeyRead(key, HybridTime.ZERO)));
+        answer.rows()
+                .forEach(row -> versions.put(row.key(), new KeyRead(row.key(), row.version())));
+        answer.unread().forEach(versions::remove);
+        return new RowsToRead.Recheck(List.copyOf(versions.values()), List.of());
+    }
+}
