@@ -35,7 +35,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
 
     private static final Codec<TableId> TABLE =
             TransactionCodecs.of(
-                    (table, out) -> out.varint(table.value()), in -> new TableId(in.varint()));
+                    (table, out) -> out.i64(table.value()), in -> new TableId(in.i64()));
 
     private static final Codec<Optional<PageRead>> OPTIONAL_PAGE = optional(PAGE_READ);
     private static final Codec<TransactionActivity.State> STATE =

@@ -44,7 +44,7 @@ class FreshnessMessagesTest {
                                                 List.of(),
                                                 true))
                                 .map(result -> hex(TransactionResultCodec.INSTANCE, result)))
-                .containsExactly("150105010000000000000006", "14000000000000");
+                .containsExactly("15010000000000000005010000000000000006", "14000000000000");
     }
 
     private static TransactionQuery read(ReadTime.Choice choice) {

@@ -1,0 +1,83 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What fresh snapshots cost. The workload `sql-fresh` checks that they are fresh.
+class FreshSnapshotsTest extends SimulatedSqlCases {
+    private static final String SPLIT = "alter table t split at values (500)";
+    private static final String[] REPEATABLE_READ = {
+        "begin isolation level repeatable read", "select from t where id = 1", "commit"
+    };
+
+    private SqlConnection app;
+    private int rounds;
+
+    @BeforeEach
+    void fillTable() {
+        app = connect(1);
+        run(
+                app,
+                "create table t (id int primary key, n int)",
+                "insert into t select i, 1 from generate_series(1, 1000) i");
+    }
+
+    @Override
+    void sentBySql(Operation operation) {
+        if (operation instanceof TransactionQuery.FindFreshTime(List<String> tables)
+                && !tables.isEmpty()) rounds++;
+    }
+
+    private int roundsOf(String... statements) {
+        rounds = 0;
+        run(app, statements);
+        return rounds;
+    }
+
+    @Test
+    void aDatabaseOfOneShardAsksNoLeaders() {
+        assertThat(roundsOf("select id from t", "update t set n = 2")).isZero();
+        assertThat(roundsOf(REPEATABLE_READ)).isZero();
+    }
+
+    @Test
+    void afterASplitOnlyLongStatementsAndHigherLevelsAsk() {
+        run(app, SPLIT);
+        pass(3);
+        assertThat(
+                        roundsOf(
+                                "select n from t where id = 900",
+                                "select n from t where id between 510 and 530",
+                                "begin",
+                                "update t set n = 2 where id in (1, 900)",
+                                "commit"))
+                .isZero();
+        assertThat(roundsOf("select id from t")).isOne();
+        assertThat(roundsOf(REPEATABLE_READ)).isOne();
+    }
+
+    @Test
+    void aRowThatIsComputedAheadStillFailsItsStatement() {
+        run(app, SPLIT);
+        assertThatThrownBy(() -> run(app, "select 1 / (id - 3) from t where id < 9"))
+                .hasMessage("division by zero");
+    }
+
+    @Test
+    void aShardWithoutALeaderFailsNoStatementThatDoesNotReadIt() {
+        run(app, "create table alone (id int primary key) with (replicas = 1, shards = 6)");
+        world.node(3).switchOff();
+        pass(5);
+        long startNanos = world.now();
+        assertThat(roundsOf(REPEATABLE_READ)).isOne();
+        assertThat(world.now() - startNanos).isBetween(SECOND_NANOS * 3 / 4, SECOND_NANOS);
+        assertThat(run(app, "select sum(n) from t")).containsExactly(1000L);
+    }
+}
