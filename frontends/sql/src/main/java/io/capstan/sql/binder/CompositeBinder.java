@@ -109,14 +109,13 @@ record CompositeBinder(ExpressionBinder binder) {
                 return field.value();
             }
         }
-        // Earlier releases named the depth of SEARCH so.
-        if (name.equals("f1")
-                && !row.type().fields().isEmpty()
-                && row.type().fields().getFirst().name().equals(SearchAndCycle.DEPTH))
-            return fieldsOf(row).getFirst().value();
         Optional<Expression> call =
                 new FunctionBinder(binder).asAttribute(name, access.row(), row.type());
         if (call.isPresent()) return call.get();
+        // Earlier releases numbered the fields that SEARCH and CYCLE add.
+        if (row.type().userType() == null && row.type().relationOid() == 0)
+            for (int i = 0; i < row.type().fields().size(); i++)
+                if (name.equals("f" + (i + 1))) return fieldsOf(row).get(i).value();
         throw new SqlException(
                         SqlState.UNDEFINED_COLUMN,
                         row.type().userType() == null

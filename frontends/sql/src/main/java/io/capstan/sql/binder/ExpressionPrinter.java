@@ -117,9 +117,11 @@ final class ExpressionPrinter {
         TypeContext context = queries.names.typeContext();
         SqlType exact = type.is(SqlType.INTERVAL) ? type : type.withoutTypmod();
         Object value = TextFormat.parse(exact, text, context);
+        // Sessions with other settings read stored text too.
+        TypeContext reader = queries.tables.storesText() ? TypeContext.UTC : context;
         return type.is(SqlType.BOOL)
                 ? value.toString()
-                : constant(TextFormat.format(exact, value, context), type);
+                : constant(TextFormat.format(exact, value, reader), type);
     }
 
     private static String constant(String text, SqlType type) {

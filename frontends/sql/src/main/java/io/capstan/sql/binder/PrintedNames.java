@@ -64,6 +64,10 @@ final class PrintedNames {
     }
 
     boolean needsEveryAlias() {
+        return storesText();
+    }
+
+    boolean storesText() {
         return reader.storesText();
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Rewrites a recursive query with SEARCH or CYCLE into one that computes their columns itself, as
 /// section 7.8.2 of PostgreSQL's manual shows.
 final class SearchAndCycle {
-    static final String DEPTH = "*DEPTH*";
+    private static final String DEPTH = "*DEPTH*";
 
     private static final int NOWHERE = SqlException.NO_POSITION;
     private static final String SEED = "*TLOCRN*";

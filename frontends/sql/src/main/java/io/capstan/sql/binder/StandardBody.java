@@ -15,6 +15,8 @@ import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,6 +72,26 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
     public Optional<RoutineDefinition> qualified(Namespace names, UnaryOperator<Relation> current) {
         return print(names, PrintedNames.Reader.forStorage(current), false)
                 .map(routine::withBodyText);
+    }
+
+    /// For a new routine: `'now'` and the like become the present time. Empty if the body is
+    /// invalid.
+    public Optional<StandardBody> withFixedTimes(Namespace names) {
+        StatementBinder binder = binder(names);
+        var text = new QueryText(routine.body().text());
+        try {
+            var _ = bind(binder, text);
+        } catch (SqlException _) {
+            names.typeContext().checkInterrupt();
+            return Optional.empty();
+        }
+        for (TypeUses.Literal time : binder.typeUses().times())
+            if (text.hasAt(time.position(), time.text()))
+                text.replaceName(
+                        time.position(),
+                        Identifiers.quoteLiteral(
+                                TextFormat.format(time.type(), time.value(), TypeContext.UTC)));
+        return of(routine.withBodyText(text.edited()));
     }
 
     /// The text for a session with these names.

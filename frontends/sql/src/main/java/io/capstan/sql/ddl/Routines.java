@@ -79,6 +79,7 @@ record Routines(SchemaEdit edit) {
     private RoutineDefinition withFullNames(RoutineDefinition written) {
         RoutineDefinition full =
                 StandardBody.of(written)
+                        .flatMap(body -> body.withFixedTimes(edit.context().names()))
                         .flatMap(body ->
                                 body.qualified(edit.context().names(), relation -> relation))
                         .orElse(null);

@@ -9,10 +9,12 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.write.RowChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +96,10 @@ final class Cursors {
     }
 
     /// The transaction updates or deletes this row.
-    void rowChanged(StoredTable table, @Nullable Object[] row) {
+    void rowChanged(StoredTable table, RowChange change) {
+        @Nullable Object[] row = Objects.requireNonNull(change.before());
+        for (Declared open : declared.values())
+            open.cursor().rowChanged(table, change, lastSavepoint);
         for (Detached result : detached)
             result.rows().lockedRows().rowChanged(table, row, lastSavepoint);
     }
@@ -123,6 +128,7 @@ final class Cursors {
             detached.removeLast().rows().discardRest(Cursors::ended);
         detached.forEach(result -> result.rows().lockedRows().rollbackTo(savepoint));
         closeIf(cursor -> cursor.savepoint() >= savepoint);
+        for (Declared open : declared.values()) open.cursor().rollbackTo(savepoint);
     }
 
     /// Only a cursor WITH HOLD outlasts the commit of its transaction.

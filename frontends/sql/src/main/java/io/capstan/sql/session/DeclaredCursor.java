@@ -12,8 +12,11 @@ import io.capstan.sql.syntax.CursorOptions;
 import io.capstan.sql.syntax.FetchDirection;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.system.SystemSession;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,10 @@ final class DeclaredCursor {
     private final @Nullable PassedRows passed;
     private final boolean locksRows;
     private @Nullable Object @Nullable [] current;
+
+    /// For each table of the query; computed when they are first needed for the current row.
+    private final List<CurrentRowKey> currentKeys = new ArrayList<>();
+
     private long position;
     private long readCount;
     private boolean hasReadAll;
@@ -130,7 +137,9 @@ final class DeclaredCursor {
 
     private void moveTo(long target) {
         if (target == position) return;
+
         if (target <= readCount) {
+            currentKeys.clear();
             current = target == 0 ? null : requireScroll().row(target);
             position = target;
             return;
@@ -142,6 +151,7 @@ final class DeclaredCursor {
 
     private void readRow() {
         @Nullable Object[] row = rows.next();
+        currentKeys.clear();
         current = row;
         hasReadAll = row == null;
         if (row == null) return;
@@ -183,7 +193,22 @@ final class DeclaredCursor {
         if (current == null) throw invalidState("is not positioned on a row");
         if (!keyTypes(table).equals(keyTypes(query.tables().get(index))))
             throw invalidState("was declared for another primary key of" + ofTable);
-        return query.key(current, index);
+        return currentKeys().get(index).key();
+    }
+
+    private List<CurrentRowKey> currentKeys() {
+        if (currentKeys.isEmpty() && query != null && current != null && !outlastedTransaction)
+            for (BaseTable table : query.tables())
+                currentKeys.add(new CurrentRowKey(table, query.key(current, currentKeys.size())));
+        return currentKeys;
+    }
+
+    void rowChanged(StoredTable table, RowChange change, long savepoint) {
+        for (CurrentRowKey key : currentKeys()) key.rowChanged(table, change, savepoint);
+    }
+
+    void rollbackTo(long savepoint) {
+        currentKeys.forEach(key -> key.rollbackTo(savepoint));
     }
 
     private static List<SqlType> keyTypes(BaseTable table) {

@@ -40,6 +40,7 @@ import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StatementView;
 import io.capstan.sql.table.write.DeferredChecks;
+import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowIds;
 import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
@@ -440,8 +441,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
-    public void rowChanged(StoredTable table, @Nullable Object[] row) {
-        state.cursors().rowChanged(table, row);
+    public void rowChanged(StoredTable table, RowChange change) {
+        state.cursors().rowChanged(table, change);
     }
 
     @Override

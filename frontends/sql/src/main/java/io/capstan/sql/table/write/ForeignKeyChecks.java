@@ -35,7 +35,7 @@ final class ForeignKeyChecks {
     }
 
     void rowChanged(WritableTable table, RowChange change) {
-        if (change.before() != null) context.rowChanged(table.stored(), change.before());
+        if (change.before() != null) context.rowChanged(table.stored(), change);
         boolean enforces =
                 (!table.enforcedChildren().isEmpty() || !table.enforcedParents().isEmpty())
                         && !context.isReplica();

@@ -7,7 +7,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.statistics.SessionStatistics;
-import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
 public interface WriteContext extends TableContext {
@@ -33,7 +32,7 @@ public interface WriteContext extends TableContext {
     WritableTable writable(TableDefinition table);
 
     /// Tells the open cursors that the statement updates or deletes this row.
-    void rowChanged(StoredTable table, @Nullable Object[] row);
+    void rowChanged(StoredTable table, RowChange change);
 
     /// A key for a row of a table without primary key.
     Bytes newRowId();

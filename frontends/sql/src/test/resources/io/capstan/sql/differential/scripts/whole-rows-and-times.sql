@@ -49,6 +49,21 @@ REFRESH MATERIALIZED VIEW kept;
 SELECT k.a = e.a, k.b = e.b, k.c = e.c, k.d = e.d, k.e = e.e, k.f = e.f, k.g = e.g FROM kept k, earlier e;
 CREATE POLICY recent ON times USING (d < 'today');
 SELECT qual LIKE '%today%' FROM pg_policies;
+CREATE FUNCTION made_at() RETURNS timestamptz RETURN timestamptz 'now';
+SELECT made_at() = now();
+
+-- Stored literals do not depend on the formats of the session that stores them.
+SET DateStyle = 'SQL, DMY';
+SET TimeZone = 'Asia/Shanghai';
+SET IntervalStyle = sql_standard;
+SET extra_float_digits = -10;
+CREATE FUNCTION literals() RETURNS text RETURN concat(date '01/02/2020', timestamptz '2020-01-01', interval '-1 day -2 hours', float8 '1.23456789');
+CREATE VIEW constants AS SELECT date '2020-02-01', timestamptz '2020-01-01', interval '-1 day -2 hours', float8 '1.23456789', i FROM times;
+ALTER TABLE times RENAME i TO j;
+ALTER TABLE one ADD d date DEFAULT '01/02/2020', ADD f float8 DEFAULT '1.23456789', ADD n interval DEFAULT '-1 2:00';
+RESET ALL;
+SELECT literals(), * FROM constants;
+INSERT INTO one VALUES (1) RETURNING *;
 
 -- The name of a zone's time has the offset of that day.
 SET DateStyle = SQL;
@@ -72,3 +87,26 @@ SELECT count(*) FROM t WHERE ctid BETWEEN '(0,0)' AND '(4294967295,0)';
 SELECT count(*) FROM t WHERE ctid > '(0,0)' AND ctid <= '(1000,0)';
 SELECT count(*) FROM keyed WHERE ctid >= '(0,1)' AND ctid < '(1,0)';
 SELECT count(*) FROM keyed WHERE ctid >= '(1,0)';
+
+-- WHERE CURRENT OF follows its row to another key, and leaves alone a new row with the old key.
+CREATE TABLE parted (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
+CREATE TABLE part PARTITION OF parted DEFAULT;
+INSERT INTO parted VALUES (1, 0);
+BEGIN;
+DECLARE c CURSOR FOR SELECT * FROM keyed WHERE id = 2 FOR UPDATE;
+DECLARE p CURSOR FOR SELECT * FROM parted FOR UPDATE;
+FETCH c;
+FETCH p;
+UPDATE keyed SET id = 3 WHERE CURRENT OF c;
+INSERT INTO keyed VALUES (2, 0);
+SAVEPOINT s;
+UPDATE keyed SET id = 4 WHERE id = 3;
+UPDATE keyed SET v = 7 WHERE CURRENT OF c RETURNING *;
+ROLLBACK TO s;
+DELETE FROM keyed WHERE CURRENT OF c RETURNING *;
+INSERT INTO keyed VALUES (3, 0);
+DELETE FROM keyed WHERE CURRENT OF c;
+UPDATE parted SET id = 5 WHERE CURRENT OF p;
+DELETE FROM parted WHERE CURRENT OF p RETURNING *;
+DELETE FROM parted WHERE CURRENT OF p;
+COMMIT;
