@@ -183,13 +183,7 @@ public final class SqlFeedGrants {
             Bytes settings = rows(main, StoredSettings.KEY).get(StoredSettings.KEY);
             SqlCatalog catalog =
                     StoredCatalog.ofEntries(main, rows(main, StorageKeys.CATALOG_ENTRIES));
-            copies.put(
-                    database,
-                    updated(
-                            database,
-                            DatabaseAccess.in(StoredSettings.decode(settings)),
-                            catalog,
-                            now));
+            remember(database, DatabaseAccess.in(StoredSettings.decode(settings)), catalog, now);
         } catch (CapstanException unavailable) {
             // The old copy runs out, and the next poll tries again.
         } finally {
@@ -210,7 +204,7 @@ public final class SqlFeedGrants {
         return rows;
     }
 
-    private Copy updated(String database, AccessList access, SqlCatalog catalog, long now) {
+    void remember(String database, AccessList access, SqlCatalog catalog, long now) {
         Map<Storage, Owner> owners =
                 new HashMap<>(
                         copies.getOrDefault(database, new Copy(Map.of(), access, catalog, now))
@@ -228,6 +222,6 @@ public final class SqlFeedGrants {
                                     : table.storage().id()),
                     new Owner(name, table.oid(), catalog, now));
         }
-        return new Copy(owners, access, catalog, now);
+        copies.put(database, new Copy(owners, access, catalog, now));
     }
 }

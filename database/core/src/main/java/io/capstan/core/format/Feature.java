@@ -130,8 +130,8 @@ public enum Feature {
     HISTORY_EPOCHS(14),
     /// Puts which declare that they free space. An older node would refuse their context.
     FREEING_PUTS(14),
-    /// What the names of a view were bound to. An older node would replace the view without them.
-    VIEW_BINDINGS(14),
+    /// What the names in stored SQL were bound to. An older node could not read or keep that.
+    NAME_BINDINGS(14),
     /// The cluster's settings in a backup. An older program could not read its manifest.
     SAVED_SETTINGS(14),
     /// The rows to which a CRDT moves the ids of its updates. An older node could not decode its

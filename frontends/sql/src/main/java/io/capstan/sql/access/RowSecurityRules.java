@@ -6,13 +6,15 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.PolicyText;
 import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Bindings;
+import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowPolicies;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.RowSecurity;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.PolicyNamespace;
 import java.util.Comparator;
@@ -59,6 +61,10 @@ public record RowSecurityRules(SessionAccess access, AccessSession session) {
         if (!limit(rights, table.oid())) return Optional.empty();
         if (!session.isRowSecurityOn()) throw affected(rights, table);
         session.transaction().database().waitLimit().requireThread(); // to plan what a policy hides
+        var names =
+                new PolicyNamespace(
+                        session.namesOfRights().withoutSearchPath(),
+                        viewOid == 0 ? Need.IN_POLICY : viewOid);
         List<RowPolicies.Policy> policies =
                 rights.catalog().childrenOf(RowPolicy.class, table.oid()).stream()
                         .filter(policy -> policy.roles().stream().anyMatch(rights::actsAs))
@@ -68,21 +74,28 @@ public record RowSecurityRules(SessionAccess access, AccessSession session) {
                                         policy.name(),
                                         policy.isPermissive(),
                                         policy.privilege(),
-                                        parse(policy.using()),
-                                        parse(policy.check()),
+                                        parse(
+                                                policy.using(),
+                                                ObjectProperty.BINDINGS.bindings(
+                                                        rights.catalog(), policy.oid()),
+                                                names),
+                                        parse(
+                                                policy.check(),
+                                                ObjectProperty.INPUT_BINDINGS.bindings(
+                                                        rights.catalog(), policy.oid()),
+                                                names),
                                         PolicyText.hasSubquery(
                                                 policy.using() + " " + policy.check())))
                         .toList();
-        return Optional.of(
-                new RowPolicies(
-                        policies,
-                        new PolicyNamespace(
-                                session.namesOfRights().withoutSearchPath(),
-                                viewOid == 0 ? Need.IN_POLICY : viewOid)));
+        return Optional.of(new RowPolicies(policies));
     }
 
-    private static @Nullable Expr parse(@Nullable String sql) {
-        return sql == null ? null : Parser.parseExpression(sql);
+    private static RowPolicies.@Nullable Condition parse(
+            @Nullable String sql, Bindings bindings, Namespace names) {
+        return sql == null
+                ? null
+                : new RowPolicies.Condition(
+                        Parser.parseExpression(sql), names.forStoredText(bindings));
     }
 
     /// For a statement that cannot apply policies.

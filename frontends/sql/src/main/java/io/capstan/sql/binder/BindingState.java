@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What all parts of one statement share while it is bound.
@@ -71,7 +70,7 @@ final class BindingState {
     private final Deque<Enclosing> enclosing = new ArrayDeque<>();
     private final Map<Integer, Integer> outerAggregateLevels = new LinkedHashMap<>();
     private final BitSet namedSlots = new BitSet();
-    private final List<Integer> usedObjects = new ArrayList<>();
+
     private final List<FieldRead> fieldReads = new ArrayList<>();
     private final List<RowTypeField> rowTypeFields = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
@@ -347,7 +346,7 @@ final class BindingState {
 
     /// Notes that the statement uses a type, routine or collation that a user has defined.
     void noteObject(int oid) {
-        if (!usedObjects.contains(oid)) usedObjects.add(oid);
+        typeUses.noteObject(oid);
     }
 
     /// Notes a type that the statement's text names.
@@ -357,9 +356,7 @@ final class BindingState {
     }
 
     List<Integer> usedObjects() {
-        return Stream.concat(usedObjects.stream(), typeUses.namedObjects().stream())
-                .distinct()
-                .toList();
+        return List.copyOf(typeUses.namedObjects());
     }
 
     void useVariables(Variables visible, Scope root) {
@@ -383,9 +380,7 @@ final class BindingState {
                 value instanceof Call call
                         ? call.function()
                         : value instanceof ArrayComparison any ? any.operator() : null;
-        if (function != null
-                && function.definition().body() instanceof UserRoutine.OperatorBody body) {
-            noteObject(body.identity().oid());
+        if (function != null && function.definition().body() instanceof UserRoutine.OperatorBody) {
             noteRoutine(function.volatility());
             if (function.volatility() == Volatility.VOLATILE) noteVolatileCall();
         }

@@ -155,6 +155,7 @@ record Coercions(
 
     Call operator(String symbol, Operand left, Operand right) {
         ResolvedCall operator = namespace.functions().operator(symbol, left.type(), right.type());
+        typeUses.noteCall(operator);
         return new Call(
                 operator, arguments(operator, List.of(left, right)), Call.Notation.OPERATOR);
     }
@@ -167,6 +168,7 @@ record Coercions(
 
     Call prefixOperator(String symbol, Operand operand) {
         ResolvedCall operator = namespace.functions().prefixOperator(symbol, operand.type());
+        typeUses.noteCall(operator);
         return new Call(operator, arguments(operator, List.of(operand)), Call.Notation.OPERATOR);
     }
 
@@ -254,9 +256,10 @@ record Coercions(
                     new Conversion(name, lookup, type, CastContext.IMPLICIT), slots.allocate());
         }
         // After a rename, stored text is bound with names that the session has no longer.
+        Optional<Relation> named = relationNamed(text, type, namespace);
+        named.ifPresent(relation -> typeUses.noteObject(relation.oid()));
         Object value =
-                relationNamed(text, type, namespace)
-                        .<Object>map(relation -> Integer.toUnsignedLong(relation.oid()))
+                named.<Object>map(relation -> Integer.toUnsignedLong(relation.oid()))
                         .orElseGet(() -> TextFormat.parse(type, text, namespace.typeContext()));
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);

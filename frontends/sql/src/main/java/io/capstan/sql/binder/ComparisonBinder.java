@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.syntax.Expr;
@@ -32,7 +33,10 @@ record ComparisonBinder(ExpressionBinder binder) {
             return new SubqueryBinder(binder)
                     .comparedRow(binary.operator(), left, subquery.query());
         }
-        return compare(binary.operator(), left, Comparand.bind(binder, binary.right()));
+        return compare(
+                left.isRow() ? binary.operator() : binder.written(binary.operator()),
+                left,
+                Comparand.bind(binder, binary.right()));
     }
 
     private Expression compare(String symbol, Comparand left, Comparand right) {
@@ -55,11 +59,11 @@ record ComparisonBinder(ExpressionBinder binder) {
         if (pairs.size() == 1) {
             return pairs.getFirst();
         }
-        return switch (symbol) {
+        return switch (FunctionCatalog.withoutSchema(symbol)) {
             case "=" -> LogicalExpression.and(pairs);
             case "<>" -> LogicalExpression.or(pairs);
             case "<", "<=", ">", ">=" ->
-                    orderRows(symbol.substring(0, 1), left, right, pairs.getLast());
+                    orderRows(symbol.replaceFirst("=$", ""), left, right, pairs.getLast());
             default ->
                     throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
@@ -211,7 +215,7 @@ record ComparisonBinder(ExpressionBinder binder) {
 
     Expression quantified(Expr.ArrayComparison comparison) {
         return quantified(
-                comparison.operator(),
+                binder.written(comparison.operator()),
                 binder.operand(comparison.left()),
                 comparison.all(),
                 binder.operand(comparison.array()));
@@ -225,6 +229,7 @@ record ComparisonBinder(ExpressionBinder binder) {
         SqlType element = array.type().isUnknown() ? SqlType.UNKNOWN : array.type().element();
         ResolvedCall operator =
                 binder.scope().namespace().functions().operator(symbol, left.type(), element);
+        binder.state().typeUses.noteCall(operator);
         if (!operator.resultType().is(SqlType.BOOL)) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE,

@@ -1,6 +1,9 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.binder.PrintedExpression.Shape;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.parser.StoredNames;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.type.SqlType;
@@ -17,7 +20,20 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
 
     private String spelling(String operator, SqlType left, SqlType right) {
         String sql = queries.names.functions().operator(operator, left, right).operatorSql();
-        return sql.startsWith("OPERATOR(") ? sql : operator;
+        return sql.startsWith("OPERATOR(") ? sql : FunctionCatalog.withoutSchema(operator);
+    }
+
+    /// For rows, whose fields may use several operators of this name.
+    private static String spelling(String operator) {
+        int dot = operator.lastIndexOf('.');
+        return dot < 0
+                ? operator
+                : StoredNames.operator(operator.substring(0, dot), operator.substring(dot + 1));
+    }
+
+    boolean isOfUser(String operator, SqlType left, SqlType right) {
+        return queries.names.functions().operator(operator, left, right).definition().body()
+                instanceof UserRoutine.Body;
     }
 
     PrintedExpression binary(String operator, Expr left, Expr right) {
@@ -29,7 +45,11 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
                     left,
                     right);
         if (!(right instanceof Expr.Row second))
-            return join(Shape.OPERATOR, operator, expressions.of(left), expressions.of(right));
+            return join(
+                    Shape.OPERATOR,
+                    spelling(operator),
+                    expressions.of(left),
+                    expressions.of(right));
         if (first.fields().size() != second.fields().size()) throw QueryMeaning.unprintable(left);
         List<Integer> fields = IntStream.range(0, first.fields().size()).boxed().toList();
         if (operator.equals("=") || operator.equals("<>"))
@@ -50,7 +70,7 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
                             .enclosed(
                                     "(ROW(",
                                     pairs.stream().map(List::getFirst).toList(),
-                                    ") " + operator)
+                                    ") " + spelling(operator))
                             .write();
                     expressions
                             .enclosed(" ROW(", pairs.stream().map(List::getLast).toList(), "))")
@@ -162,14 +182,15 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
 
     PrintedExpression quantified(Expr.ArrayComparison any) {
         SqlType array = expressions.type(any.array());
+        String operator = queries.names.functions().asWritten(any.operator());
         List<SqlType> types =
                 operandTypes(
-                        any.operator(),
+                        operator,
                         expressions.type(any.left()),
                         array.isUnknown() ? array : array.element());
         return quantified(
                 expressions.converted(any.left(), types.getFirst()),
-                spelling(any.operator(), types.getFirst(), types.getLast()),
+                spelling(operator, types.getFirst(), types.getLast()),
                 any.all(),
                 expressions.converted(any.array(), types.getLast().array()));
     }
@@ -202,10 +223,13 @@ record ComparisonPrinter(QueryPrinter queries, ExpressionPrinter expressions) {
                                                         columns.get(i))
                                                 .getFirst()))
                         .toList();
+        SqlType first = expressions.type(fields.getFirst());
+        String operator =
+                fields.size() == 1 && isOfUser(any.operator(), first, columns.getFirst())
+                        ? spelling(any.operator(), first, columns.getFirst())
+                        : spelling(any.operator());
         String words =
-                any.all()
-                        ? any.operator() + " ALL"
-                        : any.operator().equals("=") ? "IN" : any.operator() + " ANY";
+                any.all() ? operator + " ALL" : operator.equals("=") ? "IN" : operator + " ANY";
         boolean isRow = left.size() > 1;
         return new PrintedExpression(
                 Shape.TEST,

@@ -7,6 +7,7 @@ import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.ShapePart;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.json.JsonAccess;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
@@ -238,7 +239,11 @@ record CompositeBinder(ExpressionBinder binder) {
         Coercions coercions = binder.coercions();
         Operand one = name.with(new Constant(1L, SqlType.INT4));
         Operand place =
-                name.with(coercions.operator("+", name.with(subscript(step.index(), 0)), one));
+                name.with(
+                        coercions.operator(
+                                FunctionCatalog.builtIn("+"),
+                                name.with(subscript(step.index(), 0)),
+                                one));
         return coercions.explicit(
                 name.with(coercions.function("substr", name, place, one)), SqlType.CHAR);
     }
@@ -279,13 +284,13 @@ record CompositeBinder(ExpressionBinder binder) {
         if (step.value() instanceof Constant(String key, SqlType type)
                 && type.isUnknown()
                 && JsonAccess.asIndex(key).isEmpty()) {
-            return coercions.operator("->", document, step);
+            return coercions.operator(FunctionCatalog.builtIn("->"), document, step);
         }
         requireJsonStep(step);
         var path =
                 new Composite.NewArray(
                         List.of(coercions.explicit(step, SqlType.TEXT)), SqlType.TEXT.array());
-        return coercions.operator("#>", document, step.with(path));
+        return coercions.operator(FunctionCatalog.builtIn("#>"), document, step.with(path));
     }
 
     static void requireJsonStep(Operand step) {

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.BaseTable;
@@ -29,7 +30,7 @@ record CursorKey(Expression cursorName, BaseTable table, int part, SqlType type)
             equalities.add(
                     binder.coercions()
                             .operator(
-                                    "=",
+                                    FunctionCatalog.builtIn("="),
                                     new Operand(column, SqlException.NO_POSITION),
                                     new Operand(value, SqlException.NO_POSITION)));
         }

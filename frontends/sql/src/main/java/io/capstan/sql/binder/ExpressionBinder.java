@@ -37,6 +37,10 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
         return state.coercions.in(scope.namespace());
     }
 
+    String written(String operator) {
+        return scope.namespace().functions().asWritten(operator);
+    }
+
     Operand operand(Expr expr) {
         return new Operand(bind(expr), Exprs.start(expr));
     }
@@ -132,7 +136,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             case Expr.ColumnRef reference -> columnOrCall(reference).value();
             case Expr.Star star -> wholeRow(star);
             case Expr.Unary unary ->
-                    coercions().prefixOperator(unary.operator(), operand(unary.operand()));
+                    coercions().prefixOperator(written(unary.operator()), operand(unary.operand()));
             case Expr.And and -> new LogicalExpression.And(conditions("AND", and.operands()));
             case Expr.Or or -> new LogicalExpression.Or(conditions("OR", or.operands()));
             case Expr.Not not -> new LogicalExpression.Not(condition("NOT", not.operand()));

@@ -4,6 +4,7 @@ import io.capstan.sql.binder.PrintedExpression.Shape;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.Relation;
@@ -168,7 +169,15 @@ final class ExpressionPrinter {
                     new PrintedExpression(Shape.ENCLOSED, () -> subscripts(expr));
             case Expr.Unary unary -> prefix(unary);
             case Expr.Binary binary ->
-                    comparisons().binary(binary.operator(), binary.left(), binary.right());
+                    comparisons()
+                            .binary(
+                                    binary.left() instanceof Expr.Row
+                                            ? binary.operator()
+                                            : queries.names
+                                                    .functions()
+                                                    .asWritten(binary.operator()),
+                                    binary.left(),
+                                    binary.right());
             case Expr.And and -> junction(Shape.AND, conditions(and.operands()));
             case Expr.Or or -> junction(Shape.OR, conditions(or.operands()));
             case Expr.Not not -> not(typed(not.operand(), SqlType.BOOL));
@@ -301,7 +310,11 @@ final class ExpressionPrinter {
 
     private PrintedExpression prefix(Expr.Unary unary) {
         ResolvedCall call =
-                queries.names.functions().prefixOperator(unary.operator(), type(unary.operand()));
+                queries.names
+                        .functions()
+                        .prefixOperator(
+                                queries.names.functions().asWritten(unary.operator()),
+                                type(unary.operand()));
         SqlType wanted = call.argumentTypes().getFirst();
         return compound(
                 Shape.OPERATOR,
@@ -451,24 +464,42 @@ final class ExpressionPrinter {
         if (bound != null) typed(bound, SqlType.INT4).write();
     }
 
+    /// Only a searched CASE can name an operator with its schema, which a dump needs.
+    private boolean needsConditions(Expr.Case choice) {
+        Expr subject = choice.operand();
+        return subject != null
+                && !isUntyped(subject)
+                && !(subject instanceof Expr.Row)
+                && !Expressions.isVolatile(QueryMeaning.require(meaning.values, subject))
+                && choice.branches().stream()
+                        .anyMatch(branch ->
+                                comparisons()
+                                        .isOfUser("=", type(subject), type(branch.condition())));
+    }
+
     private void choice(Expr.Case choice) {
         SqlType type = type(choice);
-        Expr subject = choice.operand();
+        Expr compared = needsConditions(choice) ? choice.operand() : null;
+        Expr subject = compared == null ? choice.operand() : null;
         out.line().write(subject == null ? "CASE" : "CASE ");
         out.indent += CASE_INDENT;
         if (subject != null) typed(subject, SqlType.TEXT).write();
         for (Expr.When branch : choice.branches()) {
             out.gap().write("WHEN ");
-            typed(
-                            branch.condition(),
-                            subject == null
-                                    ? SqlType.BOOL
-                                    : comparisons()
-                                            .operandTypes(
-                                                    "=", type(subject), type(branch.condition()))
-                                            .getLast()
-                                            .withoutTypmod())
-                    .write();
+            if (compared != null) comparisons().binary("=", compared, branch.condition()).write();
+            else
+                typed(
+                                branch.condition(),
+                                subject == null
+                                        ? SqlType.BOOL
+                                        : comparisons()
+                                                .operandTypes(
+                                                        "=",
+                                                        type(subject),
+                                                        type(branch.condition()))
+                                                .getLast()
+                                                .withoutTypmod())
+                        .write();
             out.write(" THEN ");
             converted(branch.result(), type).write();
         }

@@ -12,6 +12,7 @@ import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
@@ -119,7 +120,7 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
         Expression first =
                 binder.coercions()
                         .operator(
-                                "=",
+                                FunctionCatalog.builtIn("="),
                                 new Operand(ordinality, SqlException.NO_POSITION),
                                 new Operand(
                                         new Constant(1L, SqlType.INT8), SqlException.NO_POSITION));

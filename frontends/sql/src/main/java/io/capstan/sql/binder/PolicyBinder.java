@@ -68,8 +68,7 @@ public final class PolicyBinder {
         List<Conjunct> conditions = new ArrayList<>();
         for (SqlPrivilege command : commands)
             for (RowPolicies.Rule rule : policies.rules(command, false))
-                conditions.addAll(
-                        Conjunct.split(bind(rule, policies, source.table(), source.columns())));
+                conditions.addAll(Conjunct.split(bind(rule, source.table(), source.columns())));
         return source.behind(conditions);
     }
 
@@ -81,13 +80,11 @@ public final class PolicyBinder {
                 .map(rule ->
                         new Check(
                                 rule.name(),
-                                new RowExpression(
-                                        bind(rule, policies, table, row), SlotList.of(row))))
+                                new RowExpression(bind(rule, table, row), SlotList.of(row))))
                 .toList();
     }
 
-    private Expression bind(
-            RowPolicies.Rule rule, RowPolicies policies, BaseTable table, List<SlotValue> row) {
+    private Expression bind(RowPolicies.Rule rule, BaseTable table, List<SlotValue> row) {
         if (rule.alternatives().isEmpty()) return new Constant(false, SqlType.BOOL);
         List<NamedValue> columns = ScopeTable.visible(table.columns(), row, table.oid());
         ScopeTable own =
@@ -99,11 +96,7 @@ public final class PolicyBinder {
                                 ScopeTable.WholeRow.RECORD,
                                 null)
                         .withSystemColumns(table, row);
-        var binder =
-                new ExpressionBinder(
-                        state,
-                        Scope.root(policies.names()).nest(VisibleNames.of(own), List.of()),
-                        Clause.POLICY);
+
         if (open.contains(table.oid()) && rule.hasSubquery())
             throw SqlErrors.of(
                     SqlState.INVALID_OBJECT_DEFINITION,
@@ -112,7 +105,15 @@ public final class PolicyBinder {
         open.add(table.oid());
         try {
             List<Expression> alternatives =
-                    rule.alternatives().stream().map(binder::condition).toList();
+                    rule.alternatives().stream()
+                            .map(each ->
+                                    new ExpressionBinder(
+                                                    state,
+                                                    Scope.root(each.names())
+                                                            .nest(VisibleNames.of(own), List.of()),
+                                                    Clause.POLICY)
+                                            .condition(each.expr()))
+                            .toList();
             return alternatives.size() == 1
                     ? alternatives.getFirst()
                     : new LogicalExpression.Or(alternatives);

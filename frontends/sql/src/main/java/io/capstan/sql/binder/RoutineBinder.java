@@ -121,7 +121,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                         definition.kind() == FunctionKind.AGGREGATE
                                 ? Volatility.STABLE
                                 : definition.volatility());
-        binder.state().noteObject(match.routine().identity().oid());
+        binder.state().typeUses.noteCall(function);
         if (binder.scope().namespace().viewOid() == 0)
             binder.state().needs.noteNamed(match.routine().identity().oid());
         return new Bound(match, function, arguments);
@@ -168,6 +168,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
             if (given < 0)
                 arguments.add(
                         defaultValue(
+                                routine,
                                 routine.defaults()
                                         .get(position - count + routine.defaults().size())));
             else if (match.isElement(given)) arguments.add(array(match, operands, given));
@@ -198,14 +199,17 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
     }
 
     /// A default sees neither the columns nor the variables of its caller.
-    private Operand defaultValue(String sql) {
+    private Operand defaultValue(UserRoutine routine, String sql) {
         var own =
                 new ExpressionBinder(
                         binder.state(),
-                        Scope.root(binder.scope().namespace().forStoredText()),
+                        Scope.root(
+                                binder.scope().namespace().forDefaults(routine.identity().oid())),
                         Clause.COLUMN_DEFAULT);
         try {
-            return new Operand(own.bind(Parser.parseExpression(sql)), call.position());
+            return new Operand(
+                    binder.state().typeUses.insideView(() -> own.bind(Parser.parseExpression(sql))),
+                    call.position());
         } catch (SqlException error) {
             throw error.withoutPosition();
         }

@@ -43,4 +43,8 @@ public record RowExpression(Expression expression, SlotList slots) {
     public String sql() {
         return expression.sql();
     }
+
+    public String comparableText() {
+        return Expressions.comparableText(expression);
+    }
 }

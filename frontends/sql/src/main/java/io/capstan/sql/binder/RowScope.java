@@ -7,9 +7,12 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Name;
@@ -141,8 +144,13 @@ public final class RowScope {
     }
 
     /// This scope for an expression of the catalog, whose meaning the session must not change.
-    public RowScope forStoredText() {
-        return new RowScope(state, Scope.root(outer.namespace().forStoredText()), names, slots);
+    public RowScope forStoredText(Bindings bindings) {
+        return new RowScope(
+                state, Scope.root(outer.namespace().forStoredText(bindings)), names, slots);
+    }
+
+    public RowExpression value(StoredExpression stored, Clause clause) {
+        return forStoredText(stored.bindings()).value(Parser.parseExpression(stored.sql()), clause);
     }
 
     public RowExpression value(Expr expr, Clause clause) {
@@ -150,8 +158,18 @@ public final class RowScope {
                 state.coercions.textIfUnknown(binder(clause).operand(expr)), slots);
     }
 
+    public RowExpression condition(StoredExpression stored, Clause clause) {
+        return forStoredText(stored.bindings())
+                .condition(Parser.parseExpression(stored.sql()), clause);
+    }
+
     public RowExpression condition(Expr expr, Clause clause) {
         return new RowExpression(binder(clause).condition(expr), slots);
+    }
+
+    public RowExpression assignment(StoredExpression stored, Column column, Clause clause) {
+        return forStoredText(stored.bindings())
+                .assignment(Parser.parseExpression(stored.sql()), column, clause);
     }
 
     /// The expression, converted for storing in `column`.

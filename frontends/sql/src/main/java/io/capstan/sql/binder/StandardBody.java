@@ -56,16 +56,6 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
                 : DmlQueries.bind(statement, binder).columns();
     }
 
-    public boolean isValid(Namespace names) {
-        try {
-            var _ = bind(binder(names), new QueryText(routine.body().text()));
-            return true;
-        } catch (SqlException _) {
-            names.typeContext().checkInterrupt();
-            return false;
-        }
-    }
-
     /// The routine with the text to store. Empty if the body is invalid, or cannot be printed.
     ///
     /// @param current gives relations and their columns the names that the result is to use
@@ -94,9 +84,9 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
         return of(routine.withBodyText(text.edited()));
     }
 
-    /// The text for a session with these names.
+    /// The text for a session. `names` have its search path, and the body's bindings.
     public String shown(Namespace names) {
-        return print(names.forStoredText(), PrintedNames.Reader.withSearchPathOf(names), true)
+        return print(names, PrintedNames.Reader.withSearchPathOf(names), true)
                 .orElse(routine.body().text());
     }
 

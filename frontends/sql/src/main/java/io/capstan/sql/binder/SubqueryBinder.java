@@ -8,6 +8,7 @@ import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.plan.CandidatePlan;
@@ -124,7 +125,10 @@ final class SubqueryBinder {
             return result;
         Expression equal =
                 new ComparisonBinder(binder)
-                        .compareRows("=", left.fields(), planned.columnsFor(left));
+                        .compareRows(
+                                FunctionCatalog.builtIn("="),
+                                left.fields(),
+                                planned.columnsFor(left));
         return joinable(result, planned, equal, comparison.all());
     }
 

@@ -73,8 +73,12 @@ public final class TypeResolver {
     private static Optional<SqlType> find(TypeName type, Namespace names) {
         QualifiedName name = type.name();
         boolean mayBeBuiltIn = name.schema() == null || name.schema().equals("pg_catalog");
-        if (mayBeBuiltIn && TypeNames.find(name.name()).isPresent()) return Optional.empty();
-        Optional<SqlType> found = names.type(name.schema(), name.name());
+        boolean isBuiltIn = mayBeBuiltIn && TypeNames.find(name.name()).isPresent();
+        if (isBuiltIn && name.schema() != null) return Optional.empty();
+        Optional<SqlType> found =
+                isBuiltIn
+                        ? names.typeBeforeBuiltIns(name.name())
+                        : names.type(name.schema(), name.name());
         if (found.isPresent() && !type.modifiers().isEmpty())
             throw SqlErrors.of(
                             SqlState.SYNTAX_ERROR,

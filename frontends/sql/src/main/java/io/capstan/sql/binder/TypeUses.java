@@ -1,5 +1,7 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.type.Collation;
@@ -28,9 +30,11 @@ public final class TypeUses {
     private final Map<Integer, SqlType> rows = new TreeMap<>();
     private final Map<QualifiedName, Integer> collations = new LinkedHashMap<>();
     private final List<Integer> namedObjects = new ArrayList<>();
+    private final List<Integer> callees = new ArrayList<>();
     private boolean any;
 
-    /// How many views enclose what is being bound. Their texts are not the statement's.
+    /// How many views and defaults of parameters enclose what is being bound. Their texts are not
+    /// the statement's.
     private int viewDepth;
 
     TypeUses() {}
@@ -83,7 +87,22 @@ public final class TypeUses {
     /// A literal that names an object, such as a configuration of text search.
     void noteNamedObject(int oid) {
         any = true;
-        if (viewDepth == 0) namedObjects.add(oid);
+        noteObject(oid);
+    }
+
+    void noteObject(int oid) {
+        if (viewDepth == 0 && !namedObjects.contains(oid)) namedObjects.add(oid);
+    }
+
+    void noteCall(ResolvedCall call) {
+        if (viewDepth > 0 || !(call.definition().body() instanceof UserRoutine.Body body)) return;
+        callees.add(body.identity().oid());
+        noteObject(body.identity().oid());
+    }
+
+    /// The oid of the routine or operator for each call of a user's.
+    public List<Integer> callees() {
+        return List.copyOf(callees);
     }
 
     List<Integer> namedObjects() {

@@ -7,6 +7,7 @@ import io.capstan.sql.execution.WindowFrame;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.syntax.Window;
 import io.capstan.sql.type.Casts;
@@ -149,9 +150,16 @@ record WindowBinder(ExpressionBinder binder) {
         Operand key =
                 written.with(
                         coercions.implicit(written.with(order.value()), arithmeticType(keyType)));
-        Call limit = coercions.operator(preceding == order.descending() ? "+" : "-", key, offset);
+        Call limit =
+                coercions.operator(
+                        FunctionCatalog.builtIn(preceding == order.descending() ? "+" : "-"),
+                        key,
+                        offset);
         Call negative =
-                coercions.operator("<", offset, written.with(new Constant("0", SqlType.UNKNOWN)));
+                coercions.operator(
+                        FunctionCatalog.builtIn("<"),
+                        offset,
+                        written.with(new Constant("0", SqlType.UNKNOWN)));
         return new WindowFrame.Bound.Distance(
                 order.withValue(coercions.implicit(key, limit.type())),
                 offset.value(),
@@ -164,7 +172,8 @@ record WindowBinder(ExpressionBinder binder) {
     private Operand withoutDays(Operand interval) {
         var day = interval.with(new Constant("day", SqlType.TEXT));
         Operand days = interval.with(binder.coercions().function("date_trunc", day, interval));
-        return interval.with(binder.coercions().operator("-", interval, days));
+        return interval.with(
+                binder.coercions().operator(FunctionCatalog.builtIn("-"), interval, days));
     }
 
     /// A type in which adding the offset neither overflows nor wraps around midnight.

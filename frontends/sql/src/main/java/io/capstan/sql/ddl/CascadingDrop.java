@@ -156,6 +156,7 @@ final class CascadingDrop {
             removeViews(new Views(edit).reading(relation.oid()), describe(relation));
             objects.removeDependents(relation.oid(), 0, describe(relation));
             objects.removeColumnsOfRowType(relation);
+            objects.removeMentionsOf(relation.oid(), describe(relation));
         }
     }
 
@@ -247,7 +248,7 @@ final class CascadingDrop {
                     && identity.sequenceOid() == sequence.oid())
                 throw required(describe(sequence), describe(table, column));
             if (column.defaultValue() instanceof ColumnDefault.Value value
-                    && new SequenceCalls(edit).calls(value, sequence)) {
+                    && value.sequenceOid() == sequence.oid()) {
                 dependents.add(
                         new Dependent(
                                 "default value for " + describe(table, column),

@@ -6,7 +6,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.RowMarkers;
-import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -28,14 +28,17 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
                 && value.sequenceOid() == 0) {
             var expressions = new TableExpressions(edit, table);
             RowExpression bound =
-                    expressions.assignment(
-                            Parser.parseExpression(value.expression().sql()),
-                            column,
-                            Clause.COLUMN_DEFAULT);
+                    expressions
+                            .scope()
+                            .assignment(
+                                    value.expression(),
+                                    new Column(column.name(), column.type(), column.number()),
+                                    Clause.COLUMN_DEFAULT);
             if (!bound.isVolatile()) {
                 replace(
                         column.withMissingValue(
-                                bound.evaluate(expressions.start(), new Object[0])));
+                                bound.evaluate(
+                                        expressions.start(), new Object[bound.slots().size()])));
                 return;
             }
         }

@@ -186,7 +186,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
                 InheritedParts.checkNamed(table, Objects.requireNonNullElse(check.name(), ""))
                         .filter(own ->
                                 !table.traits().of(own.oid()).local()
-                                        && own.condition().equals(condition))
+                                        && own.condition().meansSameAs(condition))
                         .orElse(null);
         if (inherited != null) {
             if (check.noInherit())

@@ -136,7 +136,7 @@ public final class DdlStatements {
         new Comments(edit).removeOrphans();
         new DefaultGrants(edit).adoptNewObjects();
         new Policies(edit).followRenames();
-        new LaterOverloads(edit.namesBefore(), edit.context().names()).check();
+        new StoredCalls(edit, edit.namesBefore()).keep();
         return selectedRows.isPresent() ? "SELECT " + selectedRows.getAsLong() : command(statement);
     }
 }

@@ -7,7 +7,6 @@ import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.TypeText;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.RowCursor;
@@ -123,10 +122,7 @@ record DomainChanges(SchemaEdit edit) {
                                 value,
                                 new Column(domain.name(), domain.base(), 0),
                                 Clause.COLUMN_DEFAULT);
-        return stored(
-                new SequenceCalls(edit).qualify(new StoredExpression(bound.sql(), List.of())).sql(),
-                binder,
-                domain);
+        return stored(bound.sql(), binder, domain);
     }
 
     private CheckConstraint newCheck(DomainDefinition domain, TypeDdl.AddCheck add) {
@@ -157,19 +153,15 @@ record DomainChanges(SchemaEdit edit) {
     }
 
     /// See [DomainDefinition#dependencies].
-    private static StoredExpression stored(
-            String sql, StatementBinder binder, DomainDefinition domain) {
-        try {
-            var _ = Parser.parseExpression(sql); // It has more parentheses, so it may be too deep.
-        } catch (SqlException error) {
-            throw error.withoutPosition();
-        }
-        return new StoredExpression(
-                sql,
-                binder.usedObjects().stream()
-                        .filter(oid -> oid >= SqlCatalog.FIRST_USER_OID && oid != domain.oid())
-                        .distinct()
-                        .toList());
+    private StoredExpression stored(String sql, StatementBinder binder, DomainDefinition domain) {
+        return new NewTexts(edit)
+                .expression(
+                        sql,
+                        binder.usedObjects().stream()
+                                .filter(oid ->
+                                        oid >= SqlCatalog.FIRST_USER_OID && oid != domain.oid())
+                                .toList(),
+                        binder.usedObjects());
     }
 
     private void validate(DomainDefinition domain, CheckConstraint check) {

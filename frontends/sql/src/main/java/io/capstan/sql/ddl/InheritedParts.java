@@ -113,7 +113,7 @@ record InheritedParts(SchemaEdit edit) {
                                     check.validated() || !hasRows);
             return;
         }
-        if (!own.condition().sql().equals(check.condition().sql()))
+        if (!own.condition().meansSameAs(check.condition()))
             throw hasRows
                     ? SqlErrors.of(
                             SqlState.DUPLICATE_OBJECT,
@@ -225,7 +225,13 @@ record InheritedParts(SchemaEdit edit) {
                         own.storageId(),
                         copy.map(index.parts()),
                         index.predicate() == null ? null : copy.map(index.predicate()));
-        return expected.with(own.state()).equals(own)
+        return expected.with(own.state())
+                        .mapExpressions(wanted ->
+                                own.expressions().stream()
+                                        .filter(wanted::meansSameAs)
+                                        .findFirst()
+                                        .orElse(wanted))
+                        .equals(own)
                 && index.isDeclaredUnique() == own.isDeclaredUnique()
                 && index.isDeferrable() == own.isDeferrable()
                 && !own.isExclusion()

@@ -104,7 +104,7 @@ final class LikeClause {
                 target.checks().stream()
                         .filter(own ->
                                 own.name().equals(check.name())
-                                        && own.condition().sql().equals(check.condition().sql())
+                                        && own.condition().meansSameAs(check.condition())
                                         && !target.traits().of(own.oid()).local())
                         .findFirst()
                         .orElse(null);

@@ -49,7 +49,7 @@ record MaterializedViews(SchemaEdit edit) {
                                                 TypeMentions.qualified(edit, create.queryText()),
                                                 dependencies,
                                                 written.withData()))));
-        NameUpdates.bind(edit, table.oid(), binder.usedObjects());
+        new NewTexts(edit).bindView(table.oid(), binder.usedObjects());
         return rows;
     }
 

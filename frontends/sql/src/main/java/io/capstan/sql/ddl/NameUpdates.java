@@ -1,6 +1,5 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.error.SqlException;
@@ -8,33 +7,22 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.StoredNames;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.CheckConstraint;
-import io.capstan.sql.schema.ColumnDefault;
-import io.capstan.sql.schema.IndexDefinition;
-import io.capstan.sql.schema.ObjectProperty;
-import io.capstan.sql.schema.ObjectUse;
-import io.capstan.sql.schema.OperatorDefinition;
-import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.StatisticsObject;
-import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.ViewBindings;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
-import io.capstan.sql.table.ObjectUses;
+import io.capstan.sql.table.TextMeaning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -52,41 +40,6 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         updates.run();
     }
 
-    /// Fixes the meaning of a new view, for whose query the binder has chosen `usedObjects`. All
-    /// operators count, because IN, USING and others apply some without naming them.
-    static void bind(SchemaEdit edit, int viewOid, List<Integer> usedObjects) {
-        Stream<Integer> operators =
-                edit.catalog().objects(OperatorDefinition.class).stream()
-                        .map(OperatorDefinition::oid);
-        var bindings =
-                new ViewBindings(
-                        edit.context().names().existingSearchPath().stream()
-                                .filter(schema -> !SchemaDefinition.namesTemporary(schema))
-                                .toList(),
-                        Stream.concat(usedObjects.stream(), operators).distinct().toList());
-        Consumer<List<String>> store =
-                words -> new Comments(edit).set(ObjectProperty.VIEW_BINDINGS, viewOid, words);
-        boolean isKept = edit.allows(Feature.VIEW_BINDINGS);
-        if (isKept || !usedObjects.isEmpty()) store.accept(bindings.words(edit.catalog()));
-        if (qualify(edit, viewOid)) bindings = bindings.withBuiltInsFirst();
-        store.accept(isKept ? bindings.words(edit.catalog()) : List.of());
-    }
-
-    /// Writes the query in full if it uses a user's type or routine, or names a relation in a
-    /// literal. Returns whether it did.
-    private static boolean qualify(SchemaEdit edit, int viewOid) {
-        ViewDefinition view = edit.catalog().storedQuery(viewOid).orElseThrow();
-        boolean usesObjects = !ObjectUses.ofView(edit.context().names(), view).isEmpty();
-        if (!usesObjects && !view.sql().contains("'")) return false;
-        var updates = new NameUpdates(edit, edit.context().names());
-        Optional<ViewDefinition> full =
-                updates.reprinted(view)
-                        .filter(printed -> usesObjects || printed.sql().contains("'::regclass"))
-                        .filter(updates::isValid);
-        full.ifPresent(edit::putUnchecked);
-        return full.isPresent();
-    }
-
     private void run() {
         List<Integer> renamed =
                 before.catalog().entries().stream()
@@ -94,53 +47,69 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                         .map(CatalogEntry::oid)
                         .toList();
         if (renamed.isEmpty()) return;
-        List<ObjectUse> uses =
-                ObjectUses.in(before).stream()
-                        .filter(use -> renamed.contains(use.usedOid()))
-                        .toList();
-        for (TableDefinition table : edit.catalog().tables()) update(table, uses);
-        for (SchemaObject object : edit.catalog().objects()) {
-            List<Integer> used = usedBy(object);
-            if (object instanceof RoutineDefinition routine
-                    && renamed.stream().anyMatch(used::contains)) update(routine, used);
-            else putIfChanged(object.mapSql(sql -> withCurrentNames(sql, used::contains)));
+        List<CatalogEntry> users = new ArrayList<>();
+        for (CatalogEntry entry : edit.catalog().entries()) {
+            CatalogEntry old = before.catalog().entry(entry.oid()).orElse(null);
+            if (old == null
+                    || StoredText.in(old, before.catalog()).stream()
+                            .noneMatch(text -> isAffected(text, renamed))) continue;
+            CatalogEntry updated =
+                    StoredText.map(
+                            entry,
+                            edit.catalog(),
+                            text ->
+                                    isAffected(text, renamed)
+                                            ? text.content().mapSql(_ -> updated(text))
+                                            : text.content());
+            if (!updated.equals(entry)) edit.putUnchecked(updated);
+            users.add(old);
         }
-        List<ViewDefinition> changed = new ArrayList<>();
-        for (ViewDefinition view : before.catalog().storedQueries()) {
-            if (renamed.stream().anyMatch(view::reads)
-                    || uses.stream().anyMatch(use -> use.relationOid() == view.oid())
-                    || !withCurrentNames(view.sql(), _ -> false).equals(view.sql()))
-                changed.add(update(view));
-        }
-        for (ViewDefinition view : changed) if (!isValid(view)) throw refusal(view);
-        List<ObjectUse> remaining = uses.isEmpty() ? uses : ObjectUses.in(edit.context().names());
-        for (ObjectUse use : uses)
-            if (!remaining.contains(use))
-                throw refusal(before.catalog().entry(use.relationOid()).orElseThrow());
-        for (RoutineDefinition routine : edit.catalog().objects(RoutineDefinition.class))
-            if (renamed.stream().anyMatch(usedBy(routine)::contains)
-                    && !hasValidBody(routine, edit.context().names())
-                    && hasValidBody(before.catalog().entry(routine.oid()).orElseThrow(), before))
-                throw refusal(routine);
+        users.forEach(this::requireStillValid);
     }
 
-    private static boolean hasValidBody(CatalogEntry routine, CatalogNamespace names) {
-        return StandardBody.of(routine).map(body -> body.isValid(names)).orElse(true);
+    private boolean isAffected(StoredText text, List<Integer> renamed) {
+        CatalogEntry owner = before.catalog().entry(text.ownerOid()).orElseThrow();
+        return (owner instanceof SchemaObject object
+                        && object.dependencies().stream()
+                                .anyMatch(each -> renamed.contains(each.oid())))
+                || before.catalog()
+                        .storedQuery(owner.oid())
+                        .filter(view -> renamed.stream().anyMatch(view::reads))
+                        .isPresent()
+                || TextMeaning.objectsOf(text, before).stream().anyMatch(renamed::contains)
+                || !withCurrentNames(text.sql(), _ -> false).equals(text.sql());
     }
 
-    private List<Integer> usedBy(SchemaObject object) {
-        return before.catalog().entry(object.oid()).orElse(null)
-                        instanceof StatisticsObject statistics
-                ? ObjectUses.ofStatistics(before, statistics)
-                : object.dependencies().stream().map(SchemaObject.Dependency::oid).toList();
+    private String updated(StoredText text) {
+        int oid = text.ownerOid();
+        String sql = text.sql();
+        if (text.place() == StoredText.Place.QUERY)
+            sql = reprinted(before.catalog().storedQuery(oid).orElseThrow());
+        if (text.place() == StoredText.Place.BODY)
+            sql =
+                    before.catalog()
+                            .entry(oid)
+                            .flatMap(StandardBody::of)
+                            .flatMap(
+                                    body -> body.qualified(before.forBody(oid), currentRelations()))
+                            .map(routine -> routine.body().text())
+                            .orElse(sql);
+        return withCurrentNames(sql, TextMeaning.objectsOf(text, before)::contains);
     }
 
-    private void update(RoutineDefinition routine, List<Integer> used) {
-        RoutineDefinition printed =
-                StandardBody.of(routine)
-                        .flatMap(body -> body.qualified(before.forStoredText(), currentRelations()))
-                        .orElse(routine);
-        putIfChanged(printed.mapSql(sql -> withCurrentNames(sql, used::contains)));
+    /// Other texts follow renamed columns and fields later in the statement.
+    private void requireStillValid(CatalogEntry old) {
+        CatalogNamespace after = edit.context().names();
+        ViewDefinition view = edit.catalog().storedQuery(old.oid()).orElse(null);
+        if (view != null && !Views.isValid(view, after)) throw refusal(view);
+        if (old instanceof RoutineDefinition
+                && !binds(old.oid(), after)
+                && binds(old.oid(), before)) throw refusal(old);
+    }
+
+    private static boolean binds(int oid, CatalogNamespace names) {
+        return StoredText.in(names.catalog().entry(oid).orElseThrow(), names.catalog()).stream()
+                .allMatch(text -> TextMeaning.of(text, names).error() == null);
     }
 
     private boolean hasOtherNames(CatalogEntry old) {
@@ -166,71 +135,6 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         return columns.stream().map(TableColumn::name).toList();
     }
 
-    private void update(TableDefinition table, List<ObjectUse> uses) {
-        IntFunction<UnaryOperator<StoredExpression>> inPart =
-                id ->
-                        old ->
-                                new StoredExpression(
-                                        withCurrentNames(
-                                                old.sql(),
-                                                oid ->
-                                                        uses.stream()
-                                                                .anyMatch(use ->
-                                                                        use.usedOid() == oid
-                                                                                && use.relationOid()
-                                                                                        == table
-                                                                                                .oid()
-                                                                                && (id == 0
-                                                                                        || use.id()
-                                                                                                == id))),
-                                        old.columns());
-        TableDefinition updated = table;
-        for (IndexDefinition index : table.indexes())
-            updated = updated.with(index.mapExpressions(inPart.apply(index.oid())));
-        for (CheckConstraint check : table.checks())
-            updated =
-                    updated.with(
-                            check.withCondition(
-                                    inPart.apply(check.oid()).apply(check.condition())));
-        for (TableColumn column : table.columns()) {
-            UnaryOperator<StoredExpression> change = inPart.apply(column.number());
-            if (column.defaultValue() instanceof ColumnDefault.Value value
-                    && value.sequenceOid() == 0)
-                updated =
-                        updated.with(
-                                column.withDefault(
-                                        new ColumnDefault.Value(
-                                                change.apply(value.expression()), 0)));
-            if (column.defaultValue() instanceof ColumnDefault.Generated generated)
-                updated =
-                        updated.with(
-                                column.withDefault(
-                                        new ColumnDefault.Generated(
-                                                change.apply(generated.expression()))));
-        }
-        PartitionKey key = table.traits().key();
-        if (key != null)
-            updated = updated.with(updated.traits().withKey(key.mapExpressions(inPart.apply(0))));
-        putIfChanged(updated);
-    }
-
-    private void putIfChanged(CatalogEntry entry) {
-        if (!entry.equals(edit.catalog().entry(entry.oid()).orElse(null))) edit.putUnchecked(entry);
-    }
-
-    private ViewDefinition update(ViewDefinition old) {
-        ViewDefinition now = edit.catalog().storedQuery(old.oid()).orElseThrow();
-        List<Integer> used = ObjectUses.ofView(before, old);
-        ViewDefinition updated =
-                reprinted(old)
-                        .map(printed ->
-                                now.withSql(withCurrentNames(printed.sql(), used::contains)))
-                        .or(() -> Optional.of(now).filter(_ -> !readsRenamedColumn(old)))
-                        .orElseThrow(() -> refusal(old));
-        edit.putUnchecked(updated);
-        return updated;
-    }
-
     /// Whether text that cannot be printed anew might now mean other columns.
     private boolean readsRenamedColumn(ViewDefinition view) {
         return view.dependencies().stream()
@@ -251,10 +155,10 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                 : columnNames(entry);
     }
 
-    private Optional<ViewDefinition> reprinted(ViewDefinition definition) {
-        return ExplicitViewText.qualified(
-                        before.view(definition), definition.sql(), before, currentRelations())
-                .map(definition::withSql);
+    private String reprinted(ViewDefinition view) {
+        return ExplicitViewText.qualified(before.view(view), view.sql(), before, currentRelations())
+                .or(() -> Optional.of(view.sql()).filter(_ -> !readsRenamedColumn(view)))
+                .orElseThrow(() -> refusal(view));
     }
 
     private UnaryOperator<Relation> currentRelations() {
@@ -263,10 +167,6 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                 after.catalog().entry(old.oid()).orElse(null) instanceof RelationDefinition now
                         ? after.relation(now)
                         : old;
-    }
-
-    private boolean isValid(ViewDefinition definition) {
-        return Views.isValid(definition, edit.context().names());
     }
 
     /// `isUsed` tells which of several routines with one name the text calls.
@@ -290,7 +190,11 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                                             .stream()
                                             .filter(object ->
                                                     use.fits(object.kind())
-                                                            && (use != StoredNames.Use.FUNCTION
+                                                            && ((use != StoredNames.Use.FUNCTION
+                                                                            && use
+                                                                                    != StoredNames
+                                                                                            .Use
+                                                                                            .OPERATOR)
                                                                     || isUsed.test(object.oid()))),
                                     old
                                             .relation(schema.oid(), name.name())

@@ -23,6 +23,7 @@ final class ObjectDependents {
     private final CascadingDrop drop;
     private final ObjectDescriptions descriptions;
     private @Nullable List<ObjectUse> uses;
+    private @Nullable List<ObjectUse> literalUses;
 
     ObjectDependents(SchemaEdit edit, CascadingDrop drop) {
         this.edit = edit;
@@ -43,7 +44,7 @@ final class ObjectDependents {
                 Stream.concat(removed.partOids().stream(), Stream.of(removed.oid())).toList()) {
             String part = isType && oid != removed.oid() ? cause + "[]" : cause;
             removeDependents(oid, 0, part);
-            if (removed.schemaOid() != 0) removeUsers(oid, part);
+            if (removed.schemaOid() != 0) removeUsers(uses(), oid, part);
         }
     }
 
@@ -83,9 +84,15 @@ final class ObjectDependents {
         }
     }
 
+    /// Removes what names the relation in a literal, as `nextval('ids')` does.
+    void removeMentionsOf(int relationOid, String cause) {
+        if (literalUses == null) literalUses = ObjectUses.ofLiterals(edit.namesBefore());
+        removeUsers(literalUses, relationOid, cause);
+    }
+
     /// Removes the parts of relations that use the object.
-    private void removeUsers(int oid, String cause) {
-        for (ObjectUse use : uses()) {
+    private void removeUsers(List<ObjectUse> candidates, int oid, String cause) {
+        for (ObjectUse use : candidates) {
             if (use.usedOid() == oid && isPresent(use.relationOid())) removePart(use, cause);
         }
     }
@@ -111,6 +118,17 @@ final class ObjectDependents {
 
     private void removePart(ObjectUse use, String cause) {
         Optional<ViewDefinition> view = edit.catalog().storedQuery(use.relationOid());
+        if (view.isPresent() && use.part() == ObjectUse.Part.DEFAULT) {
+            TableColumn column = view.get().columns().get(use.id() - 1);
+            drop.noteDependent(
+                    "default value for column "
+                            + column.name()
+                            + " of "
+                            + descriptions.of(view.get()),
+                    cause);
+            edit.put(view.get().with(column.withDefault(ColumnDefault.NONE)));
+            return;
+        }
         if (view.isPresent() && use.part() != ObjectUse.Part.INDEX) {
             drop.removeViews(List.of(view.get()), cause);
             return;
@@ -144,6 +162,10 @@ final class ObjectDependents {
                                         cause);
                                 drop.removeIndex(table.oid(), index);
                             });
+            case WHOLE -> {
+                drop.noteDependent(descriptions.of(table), cause);
+                drop.removeRelations(List.of(table));
+            }
             case VIEW -> {}
         }
     }

@@ -112,7 +112,7 @@ record Parents(SchemaEdit edit) {
             if (!(own.defaultValue() instanceof ColumnDefault.Generated other))
                 throw mismatch(
                         "column \"%s\" in child table must be a generated column", column.name());
-            if (!other.expression().sql().equals(generated.expression().sql()))
+            if (!other.expression().meansSameAs(generated.expression()))
                 throw mismatch(
                         "column \"%s\" in child table has a conflicting generation expression",
                         column.name());
@@ -131,7 +131,7 @@ record Parents(SchemaEdit edit) {
                 InheritedParts.checkNamed(child, check.name())
                         .orElseThrow(() ->
                                 mismatch("child table is missing constraint \"%s\"", check.name()));
-        if (!own.condition().sql().equals(check.condition().sql()))
+        if (!own.condition().meansSameAs(check.condition()))
             throw mismatch(
                     "child table \"%s\" has different definition for check constraint \"%s\"",
                     child.name(), check.name());

@@ -17,12 +17,14 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.AclItem;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.RowSecurity;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Expr;
@@ -34,7 +36,6 @@ import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.PolicyNamespace;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -78,10 +79,11 @@ record Policies(SchemaEdit edit) {
                         policy,
                         statement.using() == null
                                 ? policy.using()
-                                : stored(table, statement.using()),
+                                : stored(policy, ObjectProperty.BINDINGS, statement.using()),
                         statement.check() == null
                                 ? policy.check()
-                                : stored(table, statement.check())));
+                                : stored(
+                                        policy, ObjectProperty.INPUT_BINDINGS, statement.check())));
     }
 
     private RowPolicy blank(PolicyDdl statement, TableDefinition table) {
@@ -131,7 +133,8 @@ record Policies(SchemaEdit edit) {
         return List.of(AclItem.PUBLIC);
     }
 
-    private String stored(TableDefinition table, SourceExpr written) {
+    private String stored(RowPolicy policy, ObjectProperty property, SourceExpr written) {
+        TableDefinition table = edit.table(policy.parentOid());
         CatalogNamespace names = edit.context().names();
         StatementBinder binder = StatementBinder.forDefinitions(names).withoutPolicies();
         RowExpression bound = bind(binder, table, written.expr());
@@ -140,9 +143,18 @@ record Policies(SchemaEdit edit) {
             edit.catalog()
                     .object(RelationDefinition.class, named.oid())
                     .ifPresent(relation -> edit.access().requireUsage(relation.schemaOid()));
-        if (!PolicyText.hasSubquery(written.text())) return bound.sql();
+        var texts = new NewTexts(edit);
+        texts.record(property, policy.oid(), texts.bindings(binder.usedObjects()));
+        if (!PolicyText.hasSubquery(written.text()))
+            return texts.withFullRelationNames(bound.sql());
         return ExplicitViewText.qualifiedCondition(names.relation(table), written.text(), names)
-                .orElseGet(() -> withSchemas(table, written, binder));
+                .orElseGet(() -> {
+                    texts.record(
+                            property,
+                            policy.oid(),
+                            texts.bindings(binder.usedObjects()).asWritten());
+                    return withSchemas(table, written, binder);
+                });
     }
 
     private String withSchemas(TableDefinition table, SourceExpr written, StatementBinder binder) {
@@ -182,20 +194,24 @@ record Policies(SchemaEdit edit) {
 
     private RowPolicy withExpressions(
             RowPolicy policy, @Nullable String using, @Nullable String check) {
-        TableDefinition table = edit.table(policy.parentOid());
-        StatementBinder binder =
-                StatementBinder.forDefinitions(
-                                new PolicyNamespace(
-                                        edit.context().names().withoutSearchPath(), Need.IN_POLICY))
-                        .withoutPolicies();
         Set<SchemaObject.Dependency> used = new LinkedHashSet<>();
-        for (String sql : Arrays.asList(using, check)) {
-            if (sql == null) continue;
-            for (int position : bind(binder, table, Parser.parseExpression(sql)).columns())
-                if (position < table.columns().size())
-                    used.add(
-                            SchemaObject.Dependency.onColumn(
-                                    table.oid(), table.columns().get(position).number()));
+        for (StoredText text :
+                StoredText.in(policy.withExpressions(using, check, List.of()), edit.catalog()))
+            addDependencies(edit.table(policy.parentOid()), text, used);
+        return policy.withExpressions(using, check, List.copyOf(used));
+    }
+
+    private void addDependencies(
+            TableDefinition table, StoredText text, Set<SchemaObject.Dependency> used) {
+        var names = new PolicyNamespace(edit.context().names().withoutSearchPath(), Need.IN_POLICY);
+        StatementBinder binder =
+                StatementBinder.forDefinitions(names.forStoredText(text.bindings()))
+                        .withoutPolicies();
+        for (int position : bind(binder, table, Parser.parseExpression(text.sql())).columns()) {
+            if (position < table.columns().size())
+                used.add(
+                        SchemaObject.Dependency.onColumn(
+                                table.oid(), table.columns().get(position).number()));
         }
         for (Relation named : binder.namedRelations()) {
             if (edit.catalog().entry(named.oid()).isEmpty()) continue;
@@ -210,7 +226,6 @@ record Policies(SchemaEdit edit) {
                                     named.oid(), named.columns().get(i).number()));
         }
         binder.usedObjects().forEach(oid -> used.add(SchemaObject.Dependency.on(oid)));
-        return policy.withExpressions(using, check, List.copyOf(used));
     }
 
     /// After any statement: follows the renames that it has made.
@@ -237,8 +252,14 @@ record Policies(SchemaEdit edit) {
         } catch (SqlException error) {
             throw refusal.withDetail(error.getMessage());
         }
-        if (!changed.dependencies().equals(policy.dependencies())) throw refusal;
+        if (!columnsOf(changed).equals(columnsOf(policy))) throw refusal;
         return changed;
+    }
+
+    private static Set<SchemaObject.Dependency> columnsOf(RowPolicy policy) {
+        return policy.dependencies().stream()
+                .filter(each -> each.column() != 0)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private @Nullable String followed(RowPolicy policy, @Nullable String stored) {

@@ -4,15 +4,15 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.StoredExpressions;
-import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
-import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AlterAction;
@@ -159,34 +159,28 @@ record Renames(SchemaEdit edit) {
 
         UnaryOperator<StoredExpression> rewrite =
                 old ->
-                        new StoredExpression(
+                        old.mapSql(sql ->
                                 StoredExpressions.renameColumn(
-                                        old.sql(), column.name(), rename.newName()),
-                                old.columns());
-        for (IndexDefinition index : table.indexes())
-            renamed = renamed.with(index.mapExpressions(rewrite));
+                                        sql, column.name(), rename.newName()));
         new StatisticsObjects(edit).rewrite(table.oid(), rewrite);
-        PartitionKey key = table.traits().key();
-        if (key != null)
-            renamed = renamed.with(renamed.traits().withKey(key.mapExpressions(rewrite)));
-        for (CheckConstraint check : table.checks())
-            renamed = renamed.with(check.withCondition(rewrite.apply(check.condition())));
-        for (TableColumn other : renamed.columns()) {
-            if (other.defaultValue() instanceof ColumnDefault.Generated generated)
-                renamed =
-                        renamed.with(
-                                other.withDefault(
-                                        new ColumnDefault.Generated(
-                                                rewrite.apply(generated.expression()))));
-        }
-        TableDefinition result = renamed;
+        CatalogEntry result =
+                StoredText.map(
+                        renamed,
+                        edit.catalog(),
+                        text ->
+                                text.place() == StoredText.Place.QUERY
+                                        ? text.content()
+                                        : rewrite.apply(text.content()));
         NameUpdates.around(edit, () -> edit.put(result));
     }
 
     private void updateSequenceNames(TableDefinition table) {
         for (TableColumn column : table.columns()) {
-            if (!(column.defaultValue() instanceof ColumnDefault.Value value)) continue;
-            ColumnDefault current = new SequenceCalls(edit).withCurrentNames(value);
+            if (!(column.defaultValue() instanceof ColumnDefault.Value value)
+                    || value.sequenceOid() == 0) continue;
+            ColumnDefault current =
+                    TableExpressions.nextValueOf(
+                            edit.catalog().sequence(value.sequenceOid()), edit.catalog());
             if (!current.equals(value))
                 edit.put(edit.table(table.oid()).with(column.withDefault(current)));
         }

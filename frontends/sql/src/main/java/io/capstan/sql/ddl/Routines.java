@@ -9,25 +9,27 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.RoutineCalls;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.routine.RoutineLanguages;
 import io.capstan.sql.routine.StatementNames;
-import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RoutineDefinition.Language;
 import io.capstan.sql.schema.RoutineDefinition.Parameter;
 import io.capstan.sql.schema.RoutineOptions;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.Statement;
-import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
-import io.capstan.sql.table.ObjectUses;
+import io.capstan.sql.table.TextMeaning;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -63,9 +65,18 @@ record Routines(SchemaEdit edit) {
                         options,
                         dependencies(parameters.usedObjects().stream(), 0));
         requireTypesOfLanguage(wanted);
-        RoutineDefinition routine = withFullNames(store(wanted, create.orReplace()));
-        List<Integer> used = session().validate(routine.oid());
-        if (!used.isEmpty())
+        var texts = new NewTexts(edit);
+        RoutineDefinition written =
+                store(wanted.mapDefaults(texts::withFullRelationNames), create.orReplace());
+        boolean hasDefaults =
+                written.parameters().stream().anyMatch(each -> each.defaultSql() != null);
+        texts.record(
+                ObjectProperty.INPUT_BINDINGS,
+                written.oid(),
+                hasDefaults ? texts.bindings(parameters.usedObjects()) : Bindings.NONE);
+        List<Integer> used = new ArrayList<>(session().validate(written.oid()));
+        RoutineDefinition routine = withBoundBody(written, used);
+        if (body.language() == Language.STANDARD)
             edit.put(
                     routine.with(
                             routine.parameters(),
@@ -75,24 +86,29 @@ record Routines(SchemaEdit edit) {
                                     routine.oid())));
     }
 
-    /// An invalid body stays as it is written, so that the error points into the author's text.
-    private RoutineDefinition withFullNames(RoutineDefinition written) {
-        RoutineDefinition full =
-                StandardBody.of(written)
-                        .flatMap(body -> body.withFixedTimes(edit.context().names()))
-                        .flatMap(body ->
-                                body.qualified(edit.context().names(), relation -> relation))
-                        .orElse(null);
-        if (full == null) return written;
-        try {
-            edit.put(full);
-            var _ = session().validate(full.oid());
-            return full;
-        } catch (SqlException _) {
-            edit.context().functions().checkInterrupt();
-            edit.put(written);
-            return written;
-        }
+    /// A SQL-standard body is printed with full names, if it can be. Adds to `used`.
+    private RoutineDefinition withBoundBody(RoutineDefinition written, List<Integer> used) {
+        var texts = new NewTexts(edit);
+        Optional<StandardBody> body = StandardBody.of(written);
+        Bindings bindings = body.isPresent() ? texts.bindings(used) : Bindings.NONE;
+        Optional<RoutineDefinition> printed =
+                body.flatMap(each -> each.withFixedTimes(edit.context().names()))
+                        .flatMap(each ->
+                                each.qualified(edit.context().names(), relation -> relation))
+                        .filter(full -> meaningOf(full, bindings).error() == null);
+        // The printed text also names the types of literals.
+        printed.ifPresent(full -> used.addAll(meaningOf(full, bindings).binder().usedObjects()));
+        texts.record(
+                ObjectProperty.BINDINGS,
+                written.oid(),
+                printed.isPresent() ? bindings.with(used) : bindings.asWritten());
+        return printed.orElse(written);
+    }
+
+    private TextMeaning meaningOf(RoutineDefinition standard, Bindings bindings) {
+        return TextMeaning.of(
+                StoredText.in(standard, edit.catalog()).getLast().with(bindings),
+                edit.context().names());
     }
 
     /// Gives the routine a new oid, or that of the one which it replaces.
@@ -100,30 +116,8 @@ record Routines(SchemaEdit edit) {
         SchemaObject old = new ObjectLookup(edit).withNameOf(wanted).orElse(null);
         if (old != null) requireReplaceable(old, wanted, orReplace);
         RoutineDefinition routine = wanted.withOid(old == null ? edit.newId() : old.oid());
-        CatalogNamespace before = edit.context().names();
         edit.put(routine);
-        requireSameCallees(routine, before);
         return routine;
-    }
-
-    /// Stored text leaves out the arguments that have defaults, so another routine of the same name
-    /// can make a call in it ambiguous.
-    private void requireSameCallees(RoutineDefinition routine, CatalogNamespace before) {
-        List<RoutineDefinition> all =
-                edit.catalog().named(RoutineDefinition.class, routine.schemaOid(), routine.name());
-        if (all.size() == 1
-                || all.stream()
-                        .flatMap(each -> each.parameters().stream())
-                        .allMatch(each -> each.defaultSql() == null)) return;
-        List<ObjectUse> remaining = ObjectUses.in(edit.context().names());
-        for (ObjectUse use : ObjectUses.in(before))
-            if (!remaining.contains(use))
-                throw SqlException.unsupported(
-                                "a routine that makes a call in "
-                                        + new ObjectDescriptions(before).of(use.relationOid(), 0)
-                                        + " ambiguous")
-                        .withHint(
-                                "Give the routine another name, or write all arguments in that call.");
     }
 
     private static List<SchemaObject.Dependency> dependencies(Stream<Integer> oids, int ownOid) {

@@ -170,7 +170,9 @@ record TableCopy(SchemaEdit edit, TableDefinition source, int targetOid) {
 
     StoredExpression map(StoredExpression expression) {
         return new StoredExpression(
-                expression.sql(), numbers(expression.columns()).stream().sorted().toList());
+                expression.sql(),
+                numbers(expression.columns()).stream().sorted().toList(),
+                expression.bindings());
     }
 
     List<Integer> numbers(List<Integer> ofSource) {

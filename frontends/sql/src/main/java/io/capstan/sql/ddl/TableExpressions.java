@@ -7,12 +7,16 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
@@ -53,18 +57,35 @@ final class TableExpressions {
     }
 
     StoredExpression store(RowExpression expression) {
+        List<Integer> columns =
+                expression.columns().stream()
+                        .map(position -> table.columns().get(position).number())
+                        .toList();
+        return withOwnObjects(
+                new NewTexts(edit).expression(expression.sql(), columns, binder.usedObjects()));
+    }
+
+    /// The same text, in which each name gets the meaning that it would have in a new definition.
+    StoredExpression boundAgain(StoredExpression old) {
+        return withOwnObjects(
+                old.with(
+                        new NewTexts(edit)
+                                .bindings(
+                                        edit.catalog().objects().stream()
+                                                .map(SchemaObject::oid)
+                                                .toList())));
+    }
+
+    /// Leaves in the bindings exactly what this text names.
+    private StoredExpression withOwnObjects(StoredExpression stored) {
+        if (!stored.bindings().areRecorded()) return stored;
+        StatementBinder own = StatementBinder.forDefinitions(edit.context().names());
         try {
-            // The stored text has more parentheses, so it can be too deep although the original is
-            // not.
-            var _ = Parser.parseExpression(expression.sql());
+            var _ = own.scope(table.name(), table.columns()).value(stored, Clause.CHECK);
         } catch (SqlException error) {
             throw error.withoutPosition();
         }
-        return new StoredExpression(
-                expression.sql(),
-                expression.columns().stream()
-                        .map(position -> table.columns().get(position).number())
-                        .toList());
+        return stored.with(stored.bindings().with(own.usedObjects()));
     }
 
     RowExpression assignment(Expr value, TableColumn column, Clause clause) {
@@ -77,10 +98,9 @@ final class TableExpressions {
         RowExpression bound = assignment(value, column, Clause.COLUMN_DEFAULT);
         if (value instanceof Expr.NullLiteral && !column.type().isDomain())
             return ColumnDefault.NONE;
-        return calledSequence(value)
+        return calledSequence(value, bound)
                 .map(sequence -> nextValueOf(sequence, edit.catalog()))
-                .orElseGet(() ->
-                        new ColumnDefault.Value(new SequenceCalls(edit).qualify(store(bound)), 0));
+                .orElseGet(() -> new ColumnDefault.Value(store(bound), 0));
     }
 
     static ColumnDefault nextValueOf(SequenceDefinition sequence, SqlCatalog catalog) {
@@ -96,15 +116,23 @@ final class TableExpressions {
         return new ColumnDefault.Value(new StoredExpression(sql, List.of()), sequence.oid());
     }
 
-    private Optional<SequenceDefinition> calledSequence(Expr value) {
-        if (!(value instanceof Expr.FunctionCall call && call.name().name().equals("nextval")))
-            return Optional.empty();
+    private Optional<SequenceDefinition> calledSequence(Expr value, RowExpression bound) {
+        if (!(value instanceof Expr.FunctionCall call && call.name().name().equals("nextval"))
+                || callsUserRoutine(bound)) return Optional.empty();
         Expr argument = call.arguments().getFirst();
         Expr name = argument instanceof Expr.Cast cast ? cast.operand() : argument;
         if (!(name instanceof Expr.StringLiteral literal)) return Optional.empty();
         return edit.find(Parser.parseQualifiedName(literal.value()))
                 .filter(SequenceDefinition.class::isInstance)
                 .map(SequenceDefinition.class::cast);
+    }
+
+    private static boolean callsUserRoutine(RowExpression bound) {
+        return Expressions.anyMatch(
+                bound.expression(),
+                node ->
+                        node instanceof Call call
+                                && call.function().definition().body() instanceof UserRoutine.Body);
     }
 
     ColumnDefault generated(Expr value, TableColumn column) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks the WHEN of a new trigger, and gives it its stored form.
 final class TriggerConditions {
     private final RelationDefinition definition;
+    private final NewTexts texts;
     private final Relation relation;
     private final TriggerDefinition.Event event;
     private final StatementBinder binder;
@@ -33,6 +34,7 @@ final class TriggerConditions {
         this.definition = definition;
         this.relation = edit.context().names().relation(definition);
         this.event = event;
+        texts = new NewTexts(edit);
         binder = StatementBinder.forDefinitions(edit.context().names());
     }
 
@@ -53,7 +55,7 @@ final class TriggerConditions {
                                     .value(Parser.parseExpression(row), Clause.TRIGGER_WHEN)
                                     .sql(),
                             row + ".*");
-        return new StoredExpression(sql, List.copyOf(columns));
+        return texts.expression(sql, List.copyOf(columns), binder.usedObjects());
     }
 
     List<Integer> usedOids() {

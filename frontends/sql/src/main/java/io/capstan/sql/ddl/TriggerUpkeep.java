@@ -65,10 +65,9 @@ record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
             if (!name.equals(old.column(number).name()))
                 edit.put(
                         trigger.withCondition(
-                                new StoredExpression(
+                                condition.mapSql(sql ->
                                         StoredExpressions.renameColumn(
-                                                condition.sql(), old.column(number).name(), name),
-                                        condition.columns())));
+                                                sql, old.column(number).name(), name))));
         }
     }
 
@@ -160,7 +159,10 @@ record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
                 numbers.apply(trigger.columns()),
                 condition == null
                         ? null
-                        : new StoredExpression(condition.sql(), numbers.apply(condition.columns())),
+                        : new StoredExpression(
+                                condition.sql(),
+                                numbers.apply(condition.columns()),
+                                condition.bindings()),
                 trigger.action(),
                 constraint,
                 old == null ? trigger.firing() : old.firing(),

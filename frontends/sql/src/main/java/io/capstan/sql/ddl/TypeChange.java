@@ -7,13 +7,13 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -124,27 +124,35 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
     private SqlType typeOf(ColumnDefault.Value value) {
         return new TableExpressions(edit, table)
                 .scope()
-                .forStoredText()
-                .value(Parser.parseExpression(value.expression().sql()), Clause.COLUMN_DEFAULT)
+                .value(value.expression(), Clause.COLUMN_DEFAULT)
                 .type();
     }
 
     /// With the new type, an expression may mean another function, or none.
     private void rebindExpressions() {
-        TableDefinition changed = edit.table(table.oid());
+        var expressions = new TableExpressions(edit, edit.table(table.oid()));
+        var changed =
+                (TableDefinition)
+                        StoredText.map(
+                                edit.table(table.oid()),
+                                edit.catalog(),
+                                text ->
+                                        text.content().columns().contains(column.number())
+                                                ? expressions.boundAgain(text.content())
+                                                : text.content());
         var _ = edit.context().writable(changed);
-        var expressions = new TableExpressions(edit, changed);
         UnaryOperator<StoredExpression> rebind =
                 old ->
-                        expressions.store(
-                                Indexes.immutable(
-                                        expressions
-                                                .scope()
-                                                .forStoredText()
-                                                .value(
-                                                        Parser.parseExpression(old.sql()),
-                                                        Clause.INDEX_EXPRESSION),
-                                        "expression"));
+                        !old.columns().contains(column.number())
+                                ? old
+                                : expressions.store(
+                                        Indexes.immutable(
+                                                expressions
+                                                        .scope()
+                                                        .value(
+                                                                expressions.boundAgain(old),
+                                                                Clause.INDEX_EXPRESSION),
+                                                "expression"));
         for (IndexDefinition index : table.indexes())
             changed = changed.with(index.mapExpressions(rebind));
         edit.put(changed);

@@ -1,47 +1,30 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.binder.Clause;
-import io.capstan.sql.binder.RowScope;
-import io.capstan.sql.binder.StandardBody;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TypeUses;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.QueryText;
-import io.capstan.sql.relation.BaseTable;
-import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Namespace;
-import io.capstan.sql.relation.Relation;
-import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
-import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.CollationDefinition;
-import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.EnumDefinition;
-import io.capstan.sql.schema.IndexDefinition;
-import io.capstan.sql.schema.MaterializedQuery;
-import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
-import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.StatisticsObject;
 import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
-import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
-import io.capstan.sql.table.write.DomainConstraints;
-import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.TextMeaning;
 import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
@@ -49,11 +32,7 @@ import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps stored SQL in step with the types that it names. Views, defaults, checks and indexes are
 /// stored as text, so a new name for a type, its schema or an enum's label changes their text.
@@ -66,11 +45,11 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
     /// The query of a new view, in which every user's type has its schema, and every date and time
     /// a spelling that all sessions read alike.
     static String qualified(SchemaEdit edit, String query) {
-        var mentions = new TypeMentions(edit, edit.context().names(), true);
-        return mentions.rewritten(
-                query,
-                mentions.before(),
-                (binder, text) -> binder.withoutPolicies().query(text.parse()));
+        CatalogNamespace names = edit.context().names();
+        StatementBinder binder = StatementBinder.forDefinitions(names).withoutPolicies();
+        var text = new QueryText(query);
+        var _ = binder.query(text.parse());
+        return new TypeMentions(edit, names, true).rewritten(query, text, binder.typeUses());
     }
 
     /// Called after the statement has made all its edits.
@@ -79,24 +58,14 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
                 .noneMatch(old -> isSpelledDifferently(old) || hasOtherFields(old))) return;
         for (CatalogEntry old : before.catalog().entries()) {
             CatalogEntry now = edit.catalog().entry(old.oid()).orElse(null);
-            CatalogEntry updated =
-                    switch (now) {
-                        case TableDefinition table -> updated(table, (TableDefinition) old);
-                        case ViewDefinition view -> updated(view, (ViewDefinition) old);
-                        case DomainDefinition domain -> updated(domain, (DomainDefinition) old);
-                        case RowPolicy policy ->
-                                policy.withExpressions(
-                                        updated(policy.using(), policy),
-                                        updated(policy.check(), policy),
-                                        policy.dependencies());
-                        case TriggerDefinition trigger -> updated(trigger);
-                        case RoutineDefinition routine -> updated(routine, (RoutineDefinition) old);
-                        case StatisticsObject statistics -> updated(statistics);
-                        case null, default -> now;
-                    };
-            if (updated != null && !updated.equals(now)) edit.putUnchecked(updated);
+            if (now == null) continue;
+            CatalogEntry updated = StoredText.map(now, edit.catalog(), this::updated);
+            if (!updated.equals(now)) edit.putUnchecked(updated);
         }
-        edit.catalog().entries().forEach(this::requireStillValid);
+        // Policies and triggers follow renamed columns later.
+        for (CatalogEntry entry : edit.catalog().entries())
+            if (!(entry instanceof RowPolicy || entry instanceof TriggerDefinition))
+                requireStillValid(entry);
     }
 
     private boolean isSpelledDifferently(CatalogEntry old) {
@@ -141,29 +110,9 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
     /// A field that stored SQL selects can be neither dropped nor renamed.
     private void requireStillValid(CatalogEntry entry) {
         CatalogNamespace names = edit.context().names();
-        try {
-            if (entry instanceof TableDefinition table) {
-                var _ = new WritableTable(names, table);
-            }
-            if (entry instanceof DomainDefinition domain)
-                domain.checks()
-                        .forEach(check -> {
-                            var _ = DomainConstraints.violationOf(domain, check, edit.context());
-                        });
-            if (entry instanceof RoutineDefinition routine)
-                StandardBody.of(routine)
-                        .ifPresent(body -> {
-                            var _ =
-                                    body.bind(
-                                            StandardBody.binder(names),
-                                            new QueryText(routine.body().text()));
-                        });
-            if (entry instanceof ViewDefinition view
-                    && names.relation(view) instanceof View relation) {
-                var _ = StatementBinder.forDefinitions(names.forView(relation)).viewQuery(relation);
-            }
-        } catch (SqlException error) {
-            if (error.state() != SqlState.UNDEFINED_COLUMN) return;
+        for (StoredText text : StoredText.in(entry, edit.catalog())) {
+            SqlException error = TextMeaning.of(text, names).error();
+            if (error == null || error.state() != SqlState.UNDEFINED_COLUMN) continue;
             throw SqlErrors.of(
                             SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                             "cannot drop or rename a field that %s depends on",
@@ -172,160 +121,16 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
         }
     }
 
-    private TableDefinition updated(TableDefinition table, TableDefinition old) {
-        List<Column> columns = before.relation(old).columns();
-        UnaryOperator<StoredExpression> rewrite =
-                expression -> rewritten(expression, binder -> binder.scope(old.name(), columns));
-        TableDefinition changed =
-                table.withColumns(
-                        table.columns().stream().map(column -> updated(column, rewrite)).toList());
-        for (IndexDefinition index : table.allIndexes())
-            changed = changed.with(index.mapExpressions(rewrite));
-        for (CheckConstraint check : table.checks())
-            changed = changed.with(check.withCondition(rewrite.apply(check.condition())));
-        ViewDefinition query = MaterializedQuery.viewOf(table).orElse(null);
-        if (query != null)
-            changed =
-                    MaterializedQuery.define(
-                            changed,
-                            updated(query, MaterializedQuery.viewOf(old).orElseThrow()),
-                            MaterializedViews.isPopulated(table));
-        PartitionKey key = table.traits().key();
-        return key == null
-                ? changed
-                : changed.with(changed.traits().withKey(key.mapExpressions(rewrite)));
+    private StoredExpression updated(StoredText text) {
+        TextMeaning meaning = TextMeaning.of(text, before);
+        return meaning.error() != null
+                ? text.content()
+                : text.content()
+                        .mapSql(sql ->
+                                rewritten(sql, meaning.source(), meaning.binder().typeUses()));
     }
 
-    private static TableColumn updated(
-            TableColumn column, UnaryOperator<StoredExpression> rewrite) {
-        return switch (column.defaultValue()) {
-            case ColumnDefault.Value value ->
-                    column.withDefault(
-                            new ColumnDefault.Value(
-                                    rewrite.apply(value.expression()), value.sequenceOid()));
-            case ColumnDefault.Generated generated ->
-                    column.withDefault(
-                            new ColumnDefault.Generated(rewrite.apply(generated.expression())));
-            case ColumnDefault.None _, ColumnDefault.Identity _ -> column;
-        };
-    }
-
-    private ViewDefinition updated(ViewDefinition view, ViewDefinition old) {
-        Relation stored = before.relation(old);
-        var relation =
-                new View(
-                        stored.schema(),
-                        stored.name(),
-                        stored.oid(),
-                        stored.columns(),
-                        Parser.parseQuery(old.sql()));
-        return view.withSql(
-                rewritten(
-                        view.sql(),
-                        before.forView(relation),
-                        (binder, text) ->
-                                binder.viewQuery(
-                                        new View(
-                                                relation.schema(),
-                                                relation.name(),
-                                                relation.oid(),
-                                                relation.columns(),
-                                                text.parse()))));
-    }
-
-    private @Nullable String updated(@Nullable String condition, RowPolicy policy) {
-        if (condition == null) return null;
-        var table = (BaseTable) before.relation(before.catalog().table(policy.parentOid()));
-        return rewritten(
-                condition,
-                before,
-                (binder, _) ->
-                        binder.withoutPolicies()
-                                .scope(table.name(), table)
-                                .condition(Parser.parseExpression(condition), Clause.POLICY));
-    }
-
-    private TriggerDefinition updated(TriggerDefinition trigger) {
-        StoredExpression condition = trigger.condition();
-        if (condition == null) return trigger;
-        List<Column> columns =
-                before.relation(
-                                before.catalog()
-                                        .object(RelationDefinition.class, trigger.relationOid())
-                                        .orElseThrow())
-                        .columns();
-        return trigger.withCondition(
-                rewritten(condition, binder -> binder.scope("old", columns).and("new", columns)));
-    }
-
-    private RoutineDefinition updated(RoutineDefinition routine, RoutineDefinition old) {
-        RoutineDefinition changed =
-                routine.mapDefaults(sql ->
-                        rewritten(new StoredExpression(sql, List.of()), StatementBinder::emptyScope)
-                                .sql());
-        return StandardBody.of(old)
-                .map(body ->
-                        changed.withBodyText(
-                                rewritten(
-                                        routine.body().text(),
-                                        StandardBody.binder(before),
-                                        body::bind)))
-                .orElse(changed);
-    }
-
-    private StatisticsObject updated(StatisticsObject statistics) {
-        TableDefinition table = before.catalog().table(statistics.tableOid());
-        return statistics.mapExpressions(expression ->
-                rewritten(
-                        expression,
-                        binder -> binder.scope(table.name(), before.relation(table).columns())));
-    }
-
-    private DomainDefinition updated(DomainDefinition domain, DomainDefinition old) {
-        UnaryOperator<StoredExpression> rewrite =
-                expression -> rewritten(expression, binder -> DomainConstraints.scope(binder, old));
-        StoredExpression value = domain.defaultValue();
-        return domain.withDefault(value == null ? null : rewrite.apply(value))
-                .with(
-                        domain.checks().stream()
-                                .map(check -> check.withCondition(rewrite.apply(check.condition())))
-                                .toList());
-    }
-
-    /// A stored expression has a cast wherever it has a literal or the name of a type.
-    private StoredExpression rewritten(
-            StoredExpression expression, Function<StatementBinder, RowScope> scope) {
-        if (!expression.sql().contains("::") && !expression.sql().contains(" COLLATE "))
-            return expression;
-        String sql =
-                rewritten(
-                        expression.sql(),
-                        before,
-                        (binder, _) ->
-                                scope.apply(binder)
-                                        .value(
-                                                Parser.parseExpression(expression.sql()),
-                                                Clause.CHECK));
-        return new StoredExpression(sql, expression.columns());
-    }
-
-    private String rewritten(
-            String sql, Namespace names, BiFunction<StatementBinder, QueryText, Object> binding) {
-        return rewritten(sql, StatementBinder.forDefinitions(names), binding);
-    }
-
-    private String rewritten(
-            String sql,
-            StatementBinder binder,
-            BiFunction<StatementBinder, QueryText, Object> binding) {
-        var text = new QueryText(sql);
-        try {
-            var _ = binding.apply(binder, text);
-        } catch (SqlException _) {
-            edit.context().functions().checkInterrupt();
-            return sql; // A definition that is broken already must not block the statement.
-        }
-        TypeUses uses = binder.typeUses();
+    private String rewritten(String sql, QueryText text, TypeUses uses) {
         List<TypeUses.Literal> times = isNewText ? uses.times() : uses.fixedTimes();
         if (uses.names().isEmpty()
                 && uses.collations().isEmpty()

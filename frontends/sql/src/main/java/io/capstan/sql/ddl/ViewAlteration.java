@@ -9,7 +9,6 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.RelationDefinition;
-import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.AlterAction;
@@ -76,14 +75,18 @@ record ViewAlteration(SchemaEdit edit, int viewOid) {
         SourceExpr value = set.value();
         ColumnDefault stored = ColumnDefault.NONE;
         if (value != null && !(value.expr() instanceof Expr.NullLiteral)) {
+            StatementBinder binder = StatementBinder.forDefinitions(edit.context().names());
             RowExpression bound =
-                    StatementBinder.forDefinitions(edit.context().names())
-                            .emptyScope()
+                    binder.emptyScope()
                             .assignment(
                                     value.expr(),
                                     new Column(column.name(), column.type(), column.number()),
                                     Clause.COLUMN_DEFAULT);
-            stored = new ColumnDefault.Value(new StoredExpression(bound.sql(), List.of()), 0);
+            stored =
+                    new ColumnDefault.Value(
+                            new NewTexts(edit)
+                                    .expression(bound.sql(), List.of(), binder.usedObjects()),
+                            0);
         }
         edit.put(view.with(column.withDefault(stored)));
     }

@@ -67,7 +67,7 @@ record Views(SchemaEdit edit) {
             for (TableColumn column : replaced.columns()) view = view.with(column);
         } else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
-        NameUpdates.bind(edit, view.oid(), binder.usedObjects());
+        new NewTexts(edit).bindView(view.oid(), binder.usedObjects());
         new ViewOptionChanges(edit, view).replace(create.options());
     }
 
@@ -159,14 +159,16 @@ record Views(SchemaEdit edit) {
                         ObjectUses.ofView(edit.context().names(), view).contains(routine.oid()));
     }
 
-    /// A view that names a type which the statement has dropped no longer binds, and goes anyway.
+    /// A view that names an object which the statement has dropped no longer binds, and goes
+    /// anyway.
     private boolean readsColumn(ViewDefinition view, TableDefinition table, TableColumn column) {
         try {
             return bind(view).readsColumn(table.oid(), table.position(column.number()));
         } catch (SqlException error) {
             edit.context().functions().checkInterrupt();
-            if (error.state() == SqlState.UNDEFINED_OBJECT || !view.reads(table.oid()))
-                return false;
+            if (error.state() == SqlState.UNDEFINED_OBJECT
+                    || error.state() == SqlState.UNDEFINED_FUNCTION
+                    || !view.reads(table.oid())) return false;
             throw error;
         }
     }

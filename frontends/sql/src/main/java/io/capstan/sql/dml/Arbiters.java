@@ -12,6 +12,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Implication;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
@@ -63,7 +64,7 @@ public final class Arbiters {
         if (clause.target().isEmpty()) return table.isPartitioned() ? List.of() : unique;
         Set<String> keys = new TreeSet<>();
         for (IndexElement element : clause.target())
-            keys.add(written.value(element.key().expr(), Clause.INDEX_EXPRESSION).sql());
+            keys.add(written.value(element.key().expr(), Clause.INDEX_EXPRESSION).comparableText());
         Expression condition =
                 clause.targetWhere() == null
                         ? Constant.TRUE
@@ -78,7 +79,7 @@ public final class Arbiters {
                                     .collect(toCollection(TreeSet::new)),
                             predicate(
                                     Parser.parseExpression(withArrows(condition.sql())),
-                                    scope.forStoredText()),
+                                    scope.forStoredText(Bindings.NONE)),
                             scope);
         if (!matching.isEmpty()) return matching;
         throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, NO_INDEX);
@@ -126,11 +127,8 @@ public final class Arbiters {
             keys.add(
                     part.expression() == null
                             ? Identifiers.quote(table.column(part.column()).name())
-                            : scope.forStoredText()
-                                    .value(
-                                            Parser.parseExpression(part.expression().sql()),
-                                            Clause.INDEX_EXPRESSION)
-                                    .sql());
+                            : scope.value(part.expression(), Clause.INDEX_EXPRESSION)
+                                    .comparableText());
         }
         return keys;
     }
@@ -140,8 +138,7 @@ public final class Arbiters {
         StoredExpression stored = index.predicate();
         return stored == null
                 || Implication.holds(
-                        condition,
-                        predicate(Parser.parseExpression(stored.sql()), scope.forStoredText()));
+                        condition, scope.condition(stored, Clause.INDEX_PREDICATE).expression());
     }
 
     private static Expression predicate(Expr condition, RowScope scope) {

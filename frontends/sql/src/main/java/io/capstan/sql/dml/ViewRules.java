@@ -9,7 +9,6 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.RowMarkers;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
@@ -18,7 +17,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
 import io.capstan.sql.schema.WriteOperation;
-import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.write.ConstraintErrors;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowCheck;
@@ -84,14 +82,13 @@ record ViewRules(List<Default> defaults, List<Condition> conditions) {
                 if (position < 0
                         || !(view.columns().get(i).defaultValue()
                                 instanceof ColumnDefault.Value value)) continue;
-                Expr expr = Parser.parseExpression(value.expression().sql());
+
                 defaults.add(
                         new Default(
                                 position,
                                 binder.emptyScope()
-                                        .forStoredText()
                                         .assignment(
-                                                expr,
+                                                value.expression(),
                                                 relation.columns().get(i),
                                                 Clause.COLUMN_DEFAULT)));
             }

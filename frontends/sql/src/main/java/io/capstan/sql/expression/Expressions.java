@@ -3,6 +3,8 @@ package io.capstan.sql.expression;
 import static java.util.stream.Collectors.joining;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
@@ -124,5 +126,25 @@ public final class Expressions {
 
     public static String sql(List<Expression> expressions, String separator) {
         return expressions.stream().map(Expression::sql).collect(joining(separator));
+    }
+
+    /// For comparing expressions that were bound apart. Equal SQL alone may call different
+    /// overloads.
+    public static String comparableText(Expression expression) {
+        var text = new StringBuilder(expression.sql());
+        forEach(
+                expression,
+                node -> {
+                    ResolvedCall function =
+                            switch (node) {
+                                case Call call -> call.function();
+                                case ArrayComparison any -> any.operator();
+                                default -> null;
+                            };
+                    if (function != null
+                            && function.definition().body() instanceof UserRoutine.Body body)
+                        text.append(' ').append(body.identity().oid());
+                });
+        return text.toString();
     }
 }

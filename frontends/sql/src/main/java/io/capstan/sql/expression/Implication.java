@@ -133,7 +133,7 @@ public final class Implication {
 
     /// The text is compared, because that is what an index stores.
     private static boolean isSame(Expression a, Expression b) {
-        return a.sql().equals(b.sql());
+        return Expressions.comparableText(a).equals(Expressions.comparableText(b));
     }
 
     private static Test test(Expression condition, boolean expected) {

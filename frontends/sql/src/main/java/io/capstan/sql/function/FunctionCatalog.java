@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// An immutable set of functions and operators. Its errors have no position; the binder adds it.
 public final class FunctionCatalog {
-    public static final FunctionCatalog EMPTY = new FunctionCatalog(List.of());
+    public static final FunctionCatalog EMPTY = new FunctionCatalog(List.of(), false);
 
     /// A call with more arguments fails with 54023.
     private static final int MAX_ARGUMENTS = 100;
@@ -22,7 +22,10 @@ public final class FunctionCatalog {
     private final List<FunctionDefinition> definitions;
     private final Map<String, List<FunctionDefinition>> byName = new LinkedHashMap<>();
 
-    private FunctionCatalog(List<FunctionDefinition> definitions) {
+    private final boolean isForPrintedText;
+
+    private FunctionCatalog(List<FunctionDefinition> definitions, boolean isForPrintedText) {
+        this.isForPrintedText = isForPrintedText;
         this.definitions = List.copyOf(definitions);
         for (FunctionDefinition definition : definitions)
             byName.computeIfAbsent(definition.name(), _ -> new ArrayList<>()).add(definition);
@@ -32,12 +35,29 @@ public final class FunctionCatalog {
     public FunctionCatalog with(Consumer<FunctionRegistry> additions) {
         var all = new ArrayList<>(definitions);
         additions.accept(new FunctionRegistry(all));
-        return new FunctionCatalog(all);
+        return new FunctionCatalog(all, isForPrintedText);
     }
 
-    public FunctionCatalog withAll(List<FunctionDefinition> additions) {
+    /// One of `additions` hides a built-in operator with its name and types.
+    public FunctionCatalog withOperators(
+            List<FunctionDefinition> additions, boolean forPrintedText) {
         return new FunctionCatalog(
-                Stream.concat(definitions.stream(), additions.stream()).toList());
+                Stream.concat(definitions.stream(), additions.stream()).toList(), forPrintedText);
+    }
+
+    /// The name of an operator that stands in the text with its operands. Printed text has the
+    /// schema of a user's there.
+    public String asWritten(String symbol) {
+        return isForPrintedText && !symbol.contains(".") ? builtIn(symbol) : symbol;
+    }
+
+    /// The name that finds no operator of a user.
+    public static String builtIn(String symbol) {
+        return "pg_catalog." + symbol;
+    }
+
+    public static String withoutSchema(String symbol) {
+        return symbol.substring(symbol.lastIndexOf('.') + 1);
     }
 
     public List<FunctionDefinition> definitions() {
@@ -79,7 +99,7 @@ public final class FunctionCatalog {
         List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, assumed);
         if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
         String call = left.displayName() + " " + symbol + " " + right.displayName();
-        UnsupportedFunctions.refuse("operator", symbol);
+        UnsupportedFunctions.refuse("operator", withoutSchema(symbol));
         throw unresolved("operator", best.isEmpty(), "", ": " + call);
     }
 
@@ -94,13 +114,26 @@ public final class FunctionCatalog {
     /// `schema.symbol` also finds the built-in operators, since PostgreSQL has some of them in the
     /// schema of an extension.
     private List<FunctionDefinition> operators(String symbol) {
-        int dot = symbol.lastIndexOf('.');
-        if (dot < 0) return overloads(symbol);
+        List<FunctionDefinition> named = overloads(symbol);
+        if (!named.isEmpty() && !isOfUser(named.getLast())) return named;
+        List<FunctionDefinition> own = named.stream().filter(FunctionCatalog::isOfUser).toList();
         return Stream.concat(
-                        overloads(symbol).stream(),
-                        overloads(symbol.substring(dot + 1)).stream()
-                                .filter(each -> !(each.body() instanceof UserRoutine.Body)))
+                        own.stream(),
+                        overloads(withoutSchema(symbol)).stream()
+                                .filter(each ->
+                                        !isOfUser(each)
+                                                && own.stream()
+                                                        .noneMatch(other ->
+                                                                types(other).equals(types(each)))))
                 .toList();
+    }
+
+    private static boolean isOfUser(FunctionDefinition operator) {
+        return operator.body() instanceof UserRoutine.Body;
+    }
+
+    private static List<DeclaredType> types(FunctionDefinition operator) {
+        return operator.signature().parameters().stream().map(Signature.Part::type).toList();
     }
 
     public List<FunctionDefinition> overloads(String name) {

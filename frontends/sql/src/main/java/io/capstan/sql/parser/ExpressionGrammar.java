@@ -164,15 +164,14 @@ final class ExpressionGrammar {
         if (!in.acceptPhrase("operator", "(")) {
             return in.next().value();
         }
-        String schema = "pg_catalog";
+        String schema = "";
         while (in.current().isName()) {
             schema = in.next().value();
             in.expect(".");
         }
         boolean isOperator =
                 !in.at(Token.Kind.WORD) && !in.at("::") && Precedence.ahead(in) != Precedence.NONE;
-        String symbol =
-                (schema.equals("pg_catalog") ? "" : schema + ".") + in.nextIf(isOperator).value();
+        String symbol = (schema.isEmpty() ? "" : schema + ".") + in.nextIf(isOperator).value();
         in.expect(")");
         return symbol;
     }

@@ -6,14 +6,15 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The key of a partitioned table, bound to the rows of a table with the same column names: the
@@ -22,11 +23,7 @@ public record PartitionKeys(TableDefinition table, List<RowExpression> parts) {
     public static PartitionKeys bind(TableDefinition table, RowScope scope) {
         return new PartitionKeys(
                 table,
-                texts(table).stream()
-                        .map(sql ->
-                                scope.forStoredText()
-                                        .value(Parser.parseExpression(sql), Clause.PARTITION_KEY))
-                        .toList());
+                expressions(table).map(part -> scope.value(part, Clause.PARTITION_KEY)).toList());
     }
 
     /// Bound to the table's own columns.
@@ -40,12 +37,17 @@ public record PartitionKeys(TableDefinition table, List<RowExpression> parts) {
 
     /// Each part as SQL.
     public static List<String> texts(TableDefinition table) {
+        return expressions(table).map(StoredExpression::sql).toList();
+    }
+
+    private static Stream<StoredExpression> expressions(TableDefinition table) {
         return Objects.requireNonNull(table.traits().key()).parts().stream()
                 .map(part ->
                         part.expression() == null
-                                ? Identifiers.quote(table.column(part.column()).name())
-                                : part.expression().sql())
-                .toList();
+                                ? new StoredExpression(
+                                        Identifiers.quote(table.column(part.column()).name()),
+                                        List.of(part.column()))
+                                : part.expression());
     }
 
     public List<SqlType> types() {

@@ -42,7 +42,8 @@ public record ComputedIndex(Index index, List<Expression> keys, Expression predi
             Expression key = keys.get(parts.size());
             parts.add(
                     part.isExpression()
-                            ? new KeyPart.OfExpression(key.sql(), key.type(), source)
+                            ? new KeyPart.OfExpression(
+                                    Expressions.comparableText(key), key.type(), source)
                             : new KeyPart.OfColumn(source.columns().get(part.column())));
         }
         return parts;

@@ -157,7 +157,7 @@ record HierarchyPlanner(
         if (key instanceof SlotValue column)
             for (SlotValue own : source.columns())
                 if (own.name().equals(column.name())) return new KeyPart.OfColumn(own);
-        return new KeyPart.OfExpression(key.sql(), key.type(), source);
+        return new KeyPart.OfExpression(Expressions.comparableText(key), key.type(), source);
     }
 
     /// Whether the value is the same in every run of the plan.

@@ -2,6 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
@@ -43,7 +44,7 @@ sealed interface KeyPart {
             return expression.type().is(type)
                     && Collation.areAlike(expression.type(), type)
                     && ComputedIndex.canCompare(expression, source)
-                    && expression.sql().equals(sql);
+                    && Expressions.comparableText(expression).equals(sql);
         }
 
         @Override

@@ -22,6 +22,12 @@ public interface Namespace {
         return Optional.empty();
     }
 
+    /// The user's type that hides the built-in one, because its schema precedes `pg_catalog` in the
+    /// search path.
+    default Optional<SqlType> typeBeforeBuiltIns(String name) {
+        return Optional.empty();
+    }
+
     /// The user's collation in `schema`, or in the search path if `schema` is null.
     default Optional<Collation> collation(@Nullable String schema, String name) {
         return Optional.empty();
@@ -40,8 +46,8 @@ public interface Namespace {
         return List.of();
     }
 
-    /// The names for an expression of the catalog, in which nothing hides a built-in object.
-    default Namespace forStoredText() {
+    /// The names for a text of the catalog, whose meaning the session must not change.
+    default Namespace forStoredText(Bindings bindings) {
         return this;
     }
 
@@ -92,5 +98,15 @@ public interface Namespace {
     default Optional<NamedObject> searchObject(
             TypeKind kind, @Nullable String schema, String name) {
         return Optional.empty();
+    }
+
+    /// The names in which nothing hides a built-in object.
+    default Namespace forStoredText() {
+        return forStoredText(Bindings.NONE);
+    }
+
+    /// The names in the defaults of a routine's parameters.
+    default Namespace forDefaults(int routineOid) {
+        return this;
     }
 }

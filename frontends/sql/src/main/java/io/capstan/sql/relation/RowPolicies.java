@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The policies of a table that apply to one role.
-///
-/// @param names what the names in their expressions mean
-public record RowPolicies(List<Policy> policies, Namespace names) {
+public record RowPolicies(List<Policy> policies) {
+    /// An expression, and what the names in it mean.
+    public record Condition(Expr expr, Namespace names) {}
+
     /// A policy without an expression of the kind that is asked for does not count.
     ///
     /// @param command null for all commands
@@ -17,21 +18,22 @@ public record RowPolicies(List<Policy> policies, Namespace names) {
             String name,
             boolean isPermissive,
             @Nullable SqlPrivilege command,
-            @Nullable Expr using,
-            @Nullable Expr check,
+            @Nullable Condition using,
+            @Nullable Condition check,
             boolean hasSubquery) {}
 
     /// One of the conditions that must all hold for a row: that of a restrictive policy, or with an
     /// empty name those of all permissive ones, of which one is enough.
-    public record Rule(String name, List<Expr> alternatives, boolean hasSubquery) {}
+    public record Rule(String name, List<Condition> alternatives, boolean hasSubquery) {}
 
     /// `forNewRows` asks for WITH CHECK, which defaults to USING. The permissive rule comes first.
     public List<Rule> rules(SqlPrivilege command, boolean forNewRows) {
-        List<Expr> permissive = new ArrayList<>();
+        List<Condition> permissive = new ArrayList<>();
         List<Rule> rules = new ArrayList<>();
         boolean hasSubquery = false;
         for (Policy policy : policies) {
-            Expr condition = forNewRows && policy.check() != null ? policy.check() : policy.using();
+            Condition condition =
+                    forNewRows && policy.check() != null ? policy.check() : policy.using();
             if (condition == null || (policy.command() != null && policy.command() != command))
                 continue;
             hasSubquery |= policy.isPermissive() && policy.hasSubquery();

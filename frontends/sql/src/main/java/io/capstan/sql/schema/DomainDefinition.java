@@ -130,12 +130,11 @@ public record DomainDefinition(
                         .toList());
     }
 
-    @Override
-    public DomainDefinition mapSql(UnaryOperator<String> change) {
-        return withDefault(defaultValue == null ? null : defaultValue.mapSql(change))
+    DomainDefinition mapExpressions(UnaryOperator<StoredExpression> change) {
+        return withDefault(defaultValue == null ? null : change.apply(defaultValue))
                 .with(
                         checks.stream()
-                                .map(check -> check.withCondition(check.condition().mapSql(change)))
+                                .map(check -> check.withCondition(change.apply(check.condition())))
                                 .toList());
     }
 }

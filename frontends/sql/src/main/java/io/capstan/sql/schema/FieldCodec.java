@@ -3,6 +3,7 @@ package io.capstan.sql.schema;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueEncoding;
@@ -76,12 +77,18 @@ final class FieldCodec {
                 .withTypmod(in.i32());
     }
 
+    /// Bindings come first, behind an empty text, which no expression has.
     static void writeExpression(WireWriter out, StoredExpression expression) {
+        if (expression.bindings().areRecorded())
+            writeNumbers(out.text(""), expression.bindings().numbers());
         writeNumbers(out.text(expression.sql()), expression.columns());
     }
 
     static StoredExpression readExpression(WireReader in) {
-        return new StoredExpression(in.text(), readNumbers(in));
+        String sql = in.text();
+        if (!sql.isEmpty()) return new StoredExpression(sql, readNumbers(in));
+        Bindings bindings = Bindings.read(readNumbers(in));
+        return new StoredExpression(in.text(), readNumbers(in), bindings);
     }
 
     static void writeOptional(WireWriter out, @Nullable StoredExpression expression) {

@@ -3,6 +3,7 @@ package io.capstan.sql.schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An index, and the PRIMARY KEY or UNIQUE constraint of the same name if it has one.
@@ -249,5 +250,13 @@ public record IndexDefinition(
                 condition,
                 nullsDistinct,
                 state);
+    }
+
+    /// Those of its parts, and its predicate.
+    public List<StoredExpression> expressions() {
+        return Stream.concat(
+                        parts.stream().flatMap(part -> Stream.ofNullable(part.expression())),
+                        Stream.ofNullable(predicate))
+                .toList();
     }
 }

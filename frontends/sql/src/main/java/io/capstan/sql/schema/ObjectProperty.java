@@ -1,5 +1,6 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.relation.Bindings;
 import java.util.List;
 
 /// A list of words that the catalog keeps about a table or index, outside its definition.
@@ -22,8 +23,11 @@ public enum ObjectProperty {
     /// What a commit does to a temporary table, unless it keeps the rows.
     ON_COMMIT(54),
 
-    /// The oids of [ViewBindings#searchPath], and then those of [ViewBindings#objects].
-    VIEW_BINDINGS(55),
+    /// The [Bindings] of a view's query, a routine's body or a policy's USING.
+    BINDINGS(55),
+
+    /// The [Bindings] of a routine's defaults or a policy's WITH CHECK.
+    INPUT_BINDINGS(56),
     /// The oids of the foreign keys, from or to the table, that writes to it do not enforce.
     DISABLED_FOREIGN_KEYS(2);
 
@@ -53,5 +57,9 @@ public enum ObjectProperty {
 
     public ObjectComment entry(int oid, int objectOid, List<String> words) {
         return new ObjectComment(oid, objectOid, column, String.join("\n", words));
+    }
+
+    public Bindings bindings(SqlCatalog catalog, int objectOid) {
+        return Bindings.read(of(catalog, objectOid).stream().map(Integer::valueOf).toList());
     }
 }

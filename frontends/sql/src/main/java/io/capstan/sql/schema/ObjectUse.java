@@ -11,6 +11,9 @@ public record ObjectUse(int relationOid, Part part, int id, int usedOid, int use
         DEFAULT,
         CHECK,
         INDEX,
-        VIEW
+        VIEW,
+
+        /// The relation itself, through its partition key.
+        WHOLE
     }
 }

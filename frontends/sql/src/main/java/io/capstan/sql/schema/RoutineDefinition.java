@@ -85,14 +85,6 @@ public record RoutineDefinition(
                 List.of());
     }
 
-    @Override
-    public RoutineDefinition mapSql(UnaryOperator<String> change) {
-        RoutineDefinition changed = mapDefaults(change);
-        return body.language() == Language.STANDARD
-                ? changed.withBodyText(change.apply(body.text()))
-                : changed;
-    }
-
     public boolean isProcedure() {
         return kind == SchemaObjectKind.PROCEDURE;
     }

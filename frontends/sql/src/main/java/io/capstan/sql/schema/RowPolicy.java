@@ -6,7 +6,6 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A policy of row-level security. Its expressions are text in which relations have their schemas,
@@ -87,13 +86,5 @@ public record RowPolicy(
         return command == ALL_COMMANDS
                 ? null
                 : SqlPrivilege.in(SqlPrivilege.bits(String.valueOf(command))).getFirst();
-    }
-
-    @Override
-    public RowPolicy mapSql(UnaryOperator<String> change) {
-        return withExpressions(
-                using == null ? null : change.apply(using),
-                check == null ? null : change.apply(check),
-                dependencies);
     }
 }

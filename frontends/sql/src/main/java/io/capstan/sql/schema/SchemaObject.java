@@ -119,11 +119,6 @@ public non-sealed interface SchemaObject extends CatalogEntry {
         return Optional.empty();
     }
 
-    /// The object with each SQL text in it changed, after something that they may name was renamed.
-    default SchemaObject mapSql(UnaryOperator<String> change) {
-        return this;
-    }
-
     default SchemaObject renamed(int newSchemaOid, String newName) {
         throw SqlException.unsupported("renaming or moving a " + kind().noun());
     }

@@ -66,10 +66,16 @@ public record StatisticsObject(
                                 expressions.stream().flatMap(each -> each.columns().stream()))
                         .distinct()
                         .toList();
-        return (used.isEmpty() ? List.of(0) : used)
-                .stream()
-                        .map(column -> new Dependency(tableOid, column, Strength.AUTOMATIC))
-                        .toList();
+        return Stream.concat(
+                        (used.isEmpty() ? List.of(0) : used)
+                                .stream()
+                                        .map(column ->
+                                                new Dependency(
+                                                        tableOid, column, Strength.AUTOMATIC)),
+                        expressions.stream()
+                                .flatMap(each -> each.bindings().objects().stream())
+                                .map(Dependency::on))
+                .toList();
     }
 
     @Override
@@ -93,10 +99,5 @@ public record StatisticsObject(
                 expressions.stream().map(change).toList(),
                 kinds,
                 target);
-    }
-
-    @Override
-    public StatisticsObject mapSql(UnaryOperator<String> change) {
-        return mapExpressions(expression -> expression.mapSql(change));
     }
 }

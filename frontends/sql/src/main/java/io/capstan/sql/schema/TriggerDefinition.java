@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -228,14 +227,6 @@ public record TriggerDefinition(
                 constraint,
                 newFiring,
                 origin);
-    }
-
-    @Override
-    public TriggerDefinition mapSql(UnaryOperator<String> change) {
-        return condition == null
-                ? this
-                : withCondition(
-                        new StoredExpression(change.apply(condition.sql()), condition.columns()));
     }
 
     public TriggerDefinition withCondition(StoredExpression newCondition) {

@@ -406,7 +406,9 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                         : access.usable(settings.parsed().searchPath());
         CatalogNamespace own = names.of(catalog, searchPath);
         if (today.isInRoutine()) own = today.names(own);
-        return routines != null && routines.isInStandardBody() ? own.forStoredText() : own;
+        return routines != null && routines.standardBodyOid() != 0
+                ? own.forBody(routines.standardBodyOid())
+                : own;
     }
 
     @Override

@@ -77,7 +77,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private int atomicCalls;
 
     private int subtransactions;
-    private boolean isInStandardBody;
+    private int standardBodyOid;
     private int calls;
     private int cursorNumber;
     private @Nullable CatalogNamespace names;
@@ -92,9 +92,9 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         this.statements = new NestedStatements(session, held);
     }
 
-    /// Whether the names of the running routine got their meaning when it was created.
-    boolean isInStandardBody() {
-        return isInStandardBody;
+    /// The innermost running routine, if it has a SQL-standard body; else 0.
+    int standardBodyOid() {
+        return standardBodyOid;
     }
 
     boolean isRunning() {
@@ -228,8 +228,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                         && !options.isSecurityDefiner();
         StatementResult enclosing = context.state().cursors().suspendRunning();
         if (!mayCommit) atomicCalls++;
-        boolean outer = isInStandardBody;
-        setInStandardBody(routine.body().language() == RoutineDefinition.Language.STANDARD);
+        int outer = standardBodyOid;
+        setStandardBody(routine.body().language() == RoutineDefinition.Language.STANDARD ? oid : 0);
         try {
             Supplier<T> whole =
                     options.settings().isEmpty()
@@ -239,7 +239,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         } catch (StackOverflowError _) {
             throw StackGuard.exceeded();
         } finally {
-            setInStandardBody(outer);
+            setStandardBody(outer);
             if (!mayCommit) atomicCalls--;
             context.state().cursors().setRunning(enclosing);
         }
@@ -258,9 +258,9 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                         });
     }
 
-    private void setInStandardBody(boolean isIn) {
-        if (isIn != isInStandardBody) names = null;
-        isInStandardBody = isIn;
+    private void setStandardBody(int oid) {
+        if (oid != standardBodyOid) names = null;
+        standardBodyOid = oid;
     }
 
     /// The owner may use other schemas of the search path.
@@ -299,7 +299,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         Set<Integer> used = new LinkedHashSet<>();
         var _ =
                 withSettings(
-                        definition.options().settings(),
+                        isStandard ? List.of() : definition.options().settings(),
                         () -> {
                             if (CompiledRoutines.compile(
                                                     Specialization.forValidation(

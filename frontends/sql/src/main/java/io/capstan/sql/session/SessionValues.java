@@ -22,6 +22,7 @@ import io.capstan.sql.relation.CursorPositions;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RowPolicy;
@@ -154,16 +155,22 @@ final class SessionValues
 
     @Override
     public Optional<String> bodyText(RoutineDefinition routine) {
-        return StandardBody.of(routine).map(body -> body.shown(context.names()));
+        return StandardBody.of(routine)
+                .map(body -> body.shown(context.names().forBody(routine.oid())));
     }
 
     @Override
     public String conditionText(RowPolicy policy, String storedSql) {
         CatalogNamespace names = context.names();
+        ObjectProperty property =
+                storedSql.equals(policy.using())
+                        ? ObjectProperty.BINDINGS
+                        : ObjectProperty.INPUT_BINDINGS;
         return ExplicitViewText.condition(
                 names.relation(names.catalog().table(policy.parentOid())),
                 storedSql,
-                new PolicyNamespace(names.withoutSearchPath(), Need.IN_POLICY),
+                new PolicyNamespace(names.withoutSearchPath(), Need.IN_POLICY)
+                        .forStoredText(property.bindings(names.catalog(), policy.oid())),
                 names);
     }
 

@@ -168,9 +168,10 @@ record CatalogObjects(SystemSession session, SqlCatalog catalog) {
 
     private List<String> searchPath() {
         List<String> path = new ArrayList<>(session.searchPath());
-        path.add(
-                !path.isEmpty() && SchemaDefinition.namesTemporary(path.getFirst()) ? 1 : 0,
-                PG_CATALOG.name());
+        if (!path.contains(PG_CATALOG.name()))
+            path.add(
+                    !path.isEmpty() && SchemaDefinition.namesTemporary(path.getFirst()) ? 1 : 0,
+                    PG_CATALOG.name());
         return path;
     }
 

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import java.util.LinkedHashMap;
@@ -165,11 +166,8 @@ final class Dependencies {
     private void addObject(SchemaObject object) {
         if (object.kind() == SchemaObjectKind.PROPERTY) return;
         Address address = address(object);
-        var _ =
-                object.mapSql(sql -> {
-                    addNamedRelations(address, sql);
-                    return sql;
-                });
+        StoredText.in(object, objects.catalog())
+                .forEach(text -> addNamedRelations(address, text.sql()));
         add(address, object.schemaOid(), 0, NORMAL);
         add(address, object.parentOid(), object.parentColumn(), AUTOMATIC);
         for (SchemaObject.Dependency each : object.dependencies())
@@ -187,7 +185,7 @@ final class Dependencies {
     private void addUse(ObjectUse use) {
         Address user =
                 switch (use.part()) {
-                    case COLUMN -> relation(use.relationOid(), use.id());
+                    case COLUMN, WHOLE -> relation(use.relationOid(), use.id());
                     case DEFAULT -> defaultOf(use.relationOid(), use.id());
                     case CHECK -> new Address(Oids.PG_CONSTRAINT, use.id(), 0);
                     case INDEX -> relation(use.id(), 0);

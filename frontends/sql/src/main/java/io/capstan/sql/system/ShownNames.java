@@ -57,6 +57,7 @@ record ShownNames(CatalogObjects objects) {
     /// An operator with a schema is a user's, or belongs to an extension that may have moved since.
     private String operator(QualifiedName name) {
         String written = Objects.requireNonNull(name.schema());
+        if (written.equals("pg_catalog")) return name.name();
         String schema =
                 has(written, SchemaObjectKind.OPERATOR, name.name())
                         ? written

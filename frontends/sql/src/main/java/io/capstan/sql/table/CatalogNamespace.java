@@ -8,6 +8,7 @@ import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.partition.PartitionKeys;
 import io.capstan.sql.partition.PartitionMap;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.PlanningContext;
@@ -17,8 +18,10 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CollationDefinition;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -32,6 +35,7 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.type.BuiltInCollation;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
@@ -48,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 /// Resolves names in one catalog with one search path. A plan is valid for as long as its session
 /// uses the same instance.
 ///
-/// `pg_catalog` comes before the search path. Key-value tables appear in the schema `public`,
-/// unless a SQL relation has their name.
+/// `pg_catalog` comes first unless the search path gives it a place. Key-value tables appear in the
+/// schema `public`, unless a SQL relation has their name.
 public final class CatalogNamespace implements Namespace {
     public static final String SYSTEM_SCHEMA = "pg_catalog";
 
@@ -63,10 +67,15 @@ public final class CatalogNamespace implements Namespace {
     private @Nullable SqlTransaction past;
 
     private boolean isOfPresent;
+    private boolean isForStoredText;
 
     private @Nullable FunctionCatalog functions;
     private VisibleObjects visible;
-    private @Nullable CatalogNamespace forStoredText;
+
+    /// Shared with the namespaces in it.
+    private Map<Bindings, CatalogNamespace> forStoredTexts = new LinkedHashMap<>();
+
+    private final Map<Integer, CatalogNamespace> forBodies = new LinkedHashMap<>();
     private final Map<Integer, Namespace> views = new LinkedHashMap<>();
 
     private final Map<Integer, PartitionMap> partitionMaps = new LinkedHashMap<>();
@@ -192,13 +201,26 @@ public final class CatalogNamespace implements Namespace {
     }
 
     @Override
-    public CatalogNamespace forStoredText() {
-        if (forStoredText == null) {
-            forStoredText = withSearchPath(searchPath);
-            forStoredText.visible = VisibleObjects.inStoredText(searchPath, builtIns.functions());
-            forStoredText.forStoredText = forStoredText;
-        }
-        return forStoredText;
+    public CatalogNamespace forStoredText(Bindings bindings) {
+        return forStoredTexts.computeIfAbsent(
+                bindings,
+                _ -> {
+                    CatalogNamespace names =
+                            withSearchPath(
+                                    bindings.isPrinted()
+                                            ? searchPath
+                                            : SchemaPath.names(catalog, bindings.searchPath()));
+                    names.isForStoredText = true;
+                    names.visible = VisibleObjects.of(bindings, searchPath, allRoutines());
+                    names.forStoredTexts = forStoredTexts;
+                    return names;
+                });
+    }
+
+    /// The names in the SQL-standard body of a routine.
+    public CatalogNamespace forBody(int routineOid) {
+        return forBodies.computeIfAbsent(
+                routineOid, oid -> forStoredText(ObjectProperty.BINDINGS.bindings(catalog, oid)));
     }
 
     @Override
@@ -255,7 +277,8 @@ public final class CatalogNamespace implements Namespace {
                 searchesTemporaryFirst()
                         ? relation(SchemaDefinition.TEMPORARY_ALIAS, name)
                         : Optional.empty();
-        if (found.isEmpty()) found = builtIns.relation(SYSTEM_SCHEMA, name);
+        if (found.isEmpty() && !searchPath.contains(SYSTEM_SCHEMA))
+            found = builtIns.relation(SYSTEM_SCHEMA, name);
         for (int i = 0; found.isEmpty() && i < searchPath.size(); i++)
             found = relation(searchPath.get(i), name);
         return found;
@@ -279,18 +302,28 @@ public final class CatalogNamespace implements Namespace {
     }
 
     @Override
+    public Optional<SqlType> typeBeforeBuiltIns(String name) {
+        if (isForStoredText || searchPath.indexOf(SYSTEM_SCHEMA) <= 0) return Optional.empty();
+        return visible.beforeBuiltIns().searchPath().stream()
+                .flatMap(schema -> type(schema, name).stream())
+                .findFirst();
+    }
+
+    @Override
     public Optional<Collation> collation(@Nullable String schema, String name) {
         return collation(schema, name, visible);
     }
 
     Optional<Collation> collation(@Nullable String schema, String name, VisibleObjects objects) {
-        return objects.schemas(schema).stream()
-                .flatMap(each -> catalog.schema(each).stream())
-                .flatMap(
-                        each -> catalog.named(CollationDefinition.class, each.oid(), name).stream())
-                .filter(found -> schema != null || objects.byBareName().test(found))
-                .findFirst()
-                .flatMap(found -> catalog.types().collation(found.oid()));
+        boolean isBuiltIn = BuiltInCollation.find(each -> each.name().equals(name)).isPresent();
+        return (isBuiltIn ? objects.beforeBuiltIns() : objects)
+                .schemas(schema).stream()
+                        .flatMap(each -> catalog.schema(each).stream())
+                        .flatMap(each ->
+                                catalog.named(CollationDefinition.class, each.oid(), name).stream())
+                        .filter(found -> schema != null || objects.byBareName().test(found))
+                        .findFirst()
+                        .flatMap(found -> catalog.types().collation(found.oid()));
     }
 
     @Override
@@ -300,7 +333,11 @@ public final class CatalogNamespace implements Namespace {
         if (names == null) {
             names =
                     catalog.storedQuery(view.oid())
-                            .<Namespace>map(definition -> ViewNamespace.of(this, definition))
+                            .<Namespace>map(definition ->
+                                    ViewNamespace.of(
+                                            this,
+                                            definition,
+                                            ObjectProperty.BINDINGS.bindings(catalog, view.oid())))
                             .orElse(this);
             views.put(view.oid(), names);
         }
@@ -408,5 +445,10 @@ public final class CatalogNamespace implements Namespace {
             tables.add(KeyValueRowFormat.definition(keyspace, schema.oid()));
         }
         return tables;
+    }
+
+    @Override
+    public Namespace forDefaults(int routineOid) {
+        return forStoredText(ObjectProperty.INPUT_BINDINGS.bindings(catalog, routineOid));
     }
 }

@@ -31,12 +31,16 @@ record CatalogOperators(CatalogRoutines routines) {
                     continue;
 
                 boolean hidden =
-                        Stream.concat(builtIns.overloads(operator.name()).stream(), added.stream())
+                        Stream.concat(
+                                        visible.beforeBuiltIns().searchPath().contains(schema)
+                                                ? Stream.empty()
+                                                : builtIns.overloads(operator.name()).stream(),
+                                        added.stream())
                                 .anyMatch(other -> hides(other, operator));
                 if (!hidden) added.add(callable(operator, operator.name()));
             }
         }
-        return builtIns.withAll(added);
+        return builtIns.withOperators(added, visible.isPrinted());
     }
 
     private static boolean hides(FunctionDefinition other, OperatorDefinition operator) {

@@ -1,21 +1,16 @@
 package io.capstan.sql.table;
 
-import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.inverted.OperatorClasses;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.View;
-import io.capstan.sql.schema.CheckConstraint;
-import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.StatisticsObject;
-import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -25,8 +20,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Finds the types and routines that tables and views use. Their expressions are stored as text, so
-/// it binds them again; nothing is stored that a schema change could leave out of date.
+/// Lists the objects that the parts of tables and views use, from the bindings of their texts.
 public final class ObjectUses {
     private final CatalogNamespace names;
     private final Set<ObjectUse> found = new LinkedHashSet<>();
@@ -39,18 +33,17 @@ public final class ObjectUses {
         var uses = new ObjectUses(names);
         boolean anyObject =
                 names.catalog().objects().stream().anyMatch(object -> object.schemaOid() != 0);
-        for (TableDefinition table : names.catalog().tables()) {
-            for (TableColumn column : table.columns())
-                uses.add(
-                        table,
-                        ObjectUse.Part.COLUMN,
-                        column.number(),
-                        SchemaObject.Dependency.onAll(column.type())
-                                .map(SchemaObject.Dependency::oid)
-                                .toList());
-            if (anyObject) uses.addExpressions(table);
+        for (RelationDefinition relation : names.catalog().relations()) {
+            if (relation instanceof TableDefinition table) uses.addTypesAndClasses(table);
+            uses.addTexts(relation, anyObject);
         }
-        if (anyObject) names.catalog().storedQueries().forEach(uses::addQuery);
+        return List.copyOf(uses.found);
+    }
+
+    /// At least the uses of relations in literals. It binds few texts that lack recorded bindings.
+    public static List<ObjectUse> ofLiterals(CatalogNamespace names) {
+        var uses = new ObjectUses(names);
+        names.catalog().relations().forEach(relation -> uses.addTexts(relation, false));
         return List.copyOf(uses.found);
     }
 
@@ -104,38 +97,19 @@ public final class ObjectUses {
 
     /// The oids of the objects that one view uses.
     public static List<Integer> ofView(CatalogNamespace names, ViewDefinition view) {
-        var uses = new ObjectUses(names);
-        uses.addQuery(view);
-        return uses.found.stream().map(ObjectUse::usedOid).toList();
+        return TextMeaning.objectsOf(StoredText.queryOf(view, names.catalog()), names);
     }
 
-    /// The oids of the objects that the expressions of a statistics object use.
-    public static List<Integer> ofStatistics(CatalogNamespace names, StatisticsObject statistics) {
-        TableDefinition table = names.catalog().table(statistics.tableOid());
-        return statistics.expressions().stream()
-                .flatMap(expression -> new ObjectUses(names).usedBy(table, expression).stream())
-                .toList();
-    }
-
-    private void addExpressions(TableDefinition table) {
-        for (TableColumn column : table.columns()) {
-            if (column.defaultValue() instanceof ColumnDefault.Value value
-                    && value.sequenceOid() == 0)
-                add(
-                        table,
-                        ObjectUse.Part.DEFAULT,
-                        column.number(),
-                        usedBy(table, value.expression()));
-            if (column.defaultValue() instanceof ColumnDefault.Generated generated)
-                add(
-                        table,
-                        ObjectUse.Part.COLUMN,
-                        column.number(),
-                        usedBy(table, generated.expression()));
-        }
-        for (CheckConstraint check : table.checks())
-            add(table, ObjectUse.Part.CHECK, check.oid(), usedBy(table, check.condition()));
-        for (IndexDefinition index : table.indexes()) {
+    private void addTypesAndClasses(TableDefinition table) {
+        for (TableColumn column : table.columns())
+            add(
+                    table,
+                    ObjectUse.Part.COLUMN,
+                    column.number(),
+                    SchemaObject.Dependency.onAll(column.type())
+                            .map(SchemaObject.Dependency::oid)
+                            .toList());
+        for (IndexDefinition index : table.indexes())
             for (IndexDefinition.Part part : index.parts())
                 OperatorClasses.extensionOf(part.operatorClass(), names.catalog())
                         .ifPresent(extension ->
@@ -144,38 +118,27 @@ public final class ObjectUses {
                                         ObjectUse.Part.INDEX,
                                         index.oid(),
                                         List.of(extension.oid())));
-            var _ =
-                    index.mapExpressions(expression -> {
-                        add(table, ObjectUse.Part.INDEX, index.oid(), usedBy(table, expression));
-                        return expression;
-                    });
-        }
     }
 
-    private void addQuery(ViewDefinition definition) {
-        if (!(names.relation(definition) instanceof View view)) return;
-        StatementBinder binder = StatementBinder.forDefinitions(names.forView(view));
-        add(
-                definition,
-                ObjectUse.Part.VIEW,
-                view.oid(),
-                usedBy(binder, () -> binder.viewQuery(view)));
+    private void addTexts(RelationDefinition relation, boolean bindsAll) {
+        for (StoredText text : StoredText.in(relation, names.catalog()))
+            if (bindsAll
+                    || text.bindings().areRecorded()
+                    || text.sql().contains("regclass")
+                    || text.sql().contains("val("))
+                add(relation, partOf(text), text.id(), TextMeaning.objectsOf(text, names));
     }
 
-    private List<Integer> usedBy(TableDefinition table, StoredExpression expression) {
-        StatementBinder binder = StatementBinder.forDefinitions(names);
-        return usedBy(
-                binder,
-                () ->
-                        binder.scope(table.name(), names.relation(table).columns())
-                                .forStoredText()
-                                .value(Parser.parseExpression(expression.sql()), Clause.CHECK));
-    }
-
-    /// A definition that no longer binds must not keep others from being dropped.
-    private static List<Integer> usedBy(StatementBinder binder, Supplier<Object> binding) {
-        var _ = binds(binding);
-        return binder.usedObjects();
+    private static ObjectUse.Part partOf(StoredText text) {
+        return switch (text.place()) {
+            case DEFAULT -> ObjectUse.Part.DEFAULT;
+            case GENERATED -> ObjectUse.Part.COLUMN;
+            case CHECK -> ObjectUse.Part.CHECK;
+            case INDEX -> ObjectUse.Part.INDEX;
+            case QUERY -> ObjectUse.Part.VIEW;
+            case PARTITION_KEY, STATISTICS, DOMAIN, TRIGGER, USING, WITH_CHECK, PARAMETER, BODY ->
+                    ObjectUse.Part.WHOLE;
+        };
     }
 
     private static boolean binds(Supplier<Object> binding) {

@@ -2,9 +2,11 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
@@ -65,5 +67,15 @@ public record PolicyNamespace(CatalogNamespace names, int viewOid) implements Na
     @Override
     public TypeContext typeContext() {
         return names.typeContext();
+    }
+
+    @Override
+    public Namespace forStoredText(Bindings bindings) {
+        return new PolicyNamespace(names.forStoredText(bindings), viewOid);
+    }
+
+    @Override
+    public Namespace forDefaults(int routineOid) {
+        return forStoredText(ObjectProperty.INPUT_BINDINGS.bindings(names.catalog(), routineOid));
     }
 }

@@ -24,6 +24,7 @@ import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MaterializedQuery;
+import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -121,7 +122,8 @@ public final class StoredTable
         for (IndexDefinition index : definition.indexes()) {
             if (index.isPrimary() || !index.isValid()) continue;
             if (index.isSimple()) addIndex(index);
-            else if (functions != null) addComputedIndex(index, functions);
+            else if (functions != null && !appliesUserOperator(index))
+                addComputedIndex(index, functions);
         }
         computedIndexes.add(RowLocations.INDEX);
         allColumns.set(0, columns.size());
@@ -152,6 +154,17 @@ public final class StoredTable
     private void addIndex(IndexDefinition index) {
         indexes.add(describe(index));
         keyFormats.put(index.name(), KeyFormat.of(definition, index));
+    }
+
+    /// The planner binds an index among built-in objects, where NULLIF would get another `=`.
+    private boolean appliesUserOperator(IndexDefinition index) {
+        return index.expressions().stream()
+                .flatMap(expression -> expression.bindings().objects().stream())
+                .anyMatch(oid ->
+                        names != null
+                                && names.catalog()
+                                        .object(OperatorDefinition.class, oid)
+                                        .isPresent());
     }
 
     private void addComputedIndex(IndexDefinition index, Namespace functions) {

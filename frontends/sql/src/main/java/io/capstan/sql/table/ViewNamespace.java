@@ -3,12 +3,13 @@ package io.capstan.sql.table;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.ViewBindings;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.Collation;
 import io.capstan.sql.type.SqlType;
@@ -32,16 +33,13 @@ record ViewNamespace(
         this(names, view, visible, names.functionsAmong(visible));
     }
 
-    static ViewNamespace of(CatalogNamespace names, ViewDefinition view) {
+    static ViewNamespace of(CatalogNamespace names, ViewDefinition view, Bindings bindings) {
+        if (bindings.areRecorded())
+            return new ViewNamespace(
+                    names, view, VisibleObjects.of(bindings, List.of(), names.allRoutines()));
         List<VisibleObjects> choices =
-                ViewBindings.of(names.catalog(), view.oid())
-                        .map(stored -> List.of(VisibleObjects.of(stored)))
-                        .orElseGet(() ->
-                                VisibleObjects.guessesFor(
-                                                view,
-                                                names.catalog(),
-                                                names.allRoutines().builtIns())
-                                        .toList());
+                VisibleObjects.guessesFor(view, names.catalog(), names.allRoutines().builtIns())
+                        .toList();
         for (VisibleObjects choice : choices) {
             var candidate = new ViewNamespace(names, view, choice);
             if (choices.size() == 1
@@ -53,11 +51,11 @@ record ViewNamespace(
 
     /// For the defaults of the routines that the view calls, which can change after it.
     @Override
-    public Namespace forStoredText() {
+    public Namespace forStoredText(Bindings bindings) {
         return new ViewNamespace(
                 names,
                 view,
-                VisibleObjects.inStoredText(visible.searchPath(), names.allRoutines().builtIns()));
+                VisibleObjects.of(bindings, visible.searchPath(), names.allRoutines()));
     }
 
     /// Neither the search path nor the temporary objects of the reader count.
@@ -144,5 +142,10 @@ record ViewNamespace(
     @Override
     public TypeContext typeContext() {
         return names.typeContext();
+    }
+
+    @Override
+    public Namespace forDefaults(int routineOid) {
+        return forStoredText(ObjectProperty.INPUT_BINDINGS.bindings(names.catalog(), routineOid));
     }
 }

@@ -2,12 +2,13 @@ package io.capstan.sql.table;
 
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.ViewBindings;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.BuiltInCollation;
 import java.util.List;
@@ -20,23 +21,38 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param byFullName those that a name with a schema finds
 /// @param byBareName those that a name without one finds, if they are in the search path
+/// @param isPrinted see [Bindings#isPrinted]
 record VisibleObjects(
         List<String> searchPath,
         Predicate<SchemaObject> byFullName,
-        Predicate<SchemaObject> byBareName) {
+        Predicate<SchemaObject> byBareName,
+        boolean isPrinted) {
+    private VisibleObjects(
+            List<String> searchPath,
+            Predicate<SchemaObject> byFullName,
+            Predicate<SchemaObject> byBareName) {
+        this(searchPath, byFullName, byBareName, false);
+    }
+
     static VisibleObjects all(List<String> searchPath) {
         return new VisibleObjects(searchPath, _ -> true, _ -> true);
     }
 
-    static VisibleObjects of(ViewBindings bindings) {
+    /// Printed text names the user's objects in full wherever the syntax has room for that, which
+    /// IN, NULLIF and others lack for their operators.
+    ///
+    /// @param otherPath the search path for text without recorded bindings
+    static VisibleObjects of(Bindings bindings, List<String> otherPath, CatalogRoutines routines) {
+        Predicate<SchemaObject> hidesNothing = object -> !competesWith(routines.builtIns(), object);
+        if (!bindings.areRecorded()) return new VisibleObjects(otherPath, _ -> true, hidesNothing);
         Predicate<SchemaObject> isBound = object -> bindings.objects().contains(object.oid());
-        return new VisibleObjects(bindings.searchPath(), isBound, isBound);
-    }
-
-    /// A stored expression names the user's objects in full wherever the syntax has room for that.
-    /// So nothing takes the place of a built-in one.
-    static VisibleObjects inStoredText(List<String> searchPath, FunctionCatalog builtIns) {
-        return new VisibleObjects(searchPath, _ -> true, object -> !competesWith(builtIns, object));
+        return new VisibleObjects(
+                SchemaPath.names(routines.catalog(), bindings.searchPath()),
+                isBound,
+                bindings.isPrinted()
+                        ? isBound.and(hidesNothing.or(OperatorDefinition.class::isInstance))
+                        : isBound,
+                bindings.isPrinted());
     }
 
     /// What a view without [ViewBindings] may have meant, the narrowest first. Most such views name

@@ -101,6 +101,20 @@ final class DifferentialTest {
         assertNoDifferences();
     }
 
+    @ParameterizedTest
+    @MethodSource("io.capstan.sql.differential.EveryDefinition#all")
+    void noLaterObjectOrSearchPathChangesADefinition(EveryDefinition definitions)
+            throws IOException {
+        for (String sql : definitions.creation()) compare(sql);
+        for (String change : EveryDefinition.CHANGES) {
+            for (String sql : change.split(";", -1)) compare(sql);
+            for (String sql : EveryDefinition.USES) compare(sql);
+        }
+        compare("drop schema other, mine cascade");
+        assertNoDifferences();
+        assertThat(errorCount).isZero();
+    }
+
     @Test
     void everyIntendedDifferenceStillExists() throws IOException {
         for (String line : Grammar.lines("intended-differences.sql")) {

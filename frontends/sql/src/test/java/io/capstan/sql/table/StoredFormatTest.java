@@ -54,7 +54,7 @@ class StoredFormatTest {
 
     @Test
     void aDatabaseIsStoredAsTheGoldenBytes() throws IOException {
-        db.store().setClusterVersion(Feature.VIEW_BINDINGS.since() - 1);
+        db.store().setClusterVersion(Feature.NAME_BINDINGS.since() - 1);
         db.execute(CONTENT);
         List<String> lines =
                 storedRows().stream()

@@ -3,6 +3,7 @@ package io.capstan.sql.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.KvScan;
@@ -42,6 +43,7 @@ class StoredPrivilegesTest {
     @Test
     void theyAreStoredAsTheGoldenBytes() throws IOException {
         var db = new TestDatabase(new StoppedTime(1000, 7));
+        db.store().setClusterVersion(Feature.NAME_BINDINGS.since() - 1);
         db.execute(CONTENT);
         List<String> lines =
                 KEYSPACES.stream()

@@ -2,33 +2,29 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CatalogTypes;
-import io.capstan.sql.schema.ColumnDefault;
-import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.OperatorDefinition;
-import io.capstan.sql.schema.PartitionKey;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableColumn;
-import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// Finds the schemas, types, routines and other entries on which a definition relies, directly or
 /// through the types of what it uses.
 ///
-/// Stored SQL is not bound for this. A name in it that has no schema counts for all schemas, which
-/// can only cause a wait.
+/// SQL without recorded bindings is not bound for this. A name in it that has no schema counts for
+/// all schemas, which can only cause a wait.
 final class UsedObjects {
     private final SqlCatalog catalog;
     private final Set<Integer> oids = new TreeSet<>();
@@ -43,7 +39,12 @@ final class UsedObjects {
         CatalogEdits.referencesOf(user, catalog).forEach(used::add);
         // Their functions and operator classes have no entries.
         catalog.objects(InstalledExtension.class).forEach(each -> used.add(each.oid()));
-        String sql = folded(String.join(" ; ", used.textsOf(user)));
+        List<String> unbound = new ArrayList<>();
+        for (StoredText text : StoredText.in(user, catalog)) {
+            text.bindings().objects().forEach(used::add);
+            if (!text.bindings().areRecorded()) unbound.add(text.sql());
+        }
+        String sql = folded(String.join(" ; ", unbound));
         if (!sql.isEmpty())
             for (CatalogEntry entry : catalog.entries())
                 if (used.isNamedIn(sql, entry)) used.add(entry.oid());
@@ -66,35 +67,6 @@ final class UsedObjects {
         }
         for (TableColumn column : CatalogTypes.columnsOf(entry))
             SchemaObject.Dependency.onAll(column.type()).forEach(each -> add(each.oid()));
-    }
-
-    private List<String> textsOf(CatalogEntry user) {
-        List<String> texts = new ArrayList<>();
-        UnaryOperator<String> collect =
-                sql -> {
-                    texts.add(sql);
-                    return sql;
-                };
-        catalog.storedQuery(user.oid()).ifPresent(view -> texts.add(view.sql()));
-        if (user instanceof SchemaObject object) {
-            var _ = object.mapSql(collect);
-        }
-        for (TableColumn column : CatalogTypes.columnsOf(user)) {
-            if (column.defaultValue() instanceof ColumnDefault.Value value)
-                texts.add(value.expression().sql());
-            if (column.defaultValue() instanceof ColumnDefault.Generated generated)
-                texts.add(generated.expression().sql());
-        }
-        if (!(user instanceof TableDefinition table)) return texts;
-        table.checks().forEach(check -> texts.add(check.condition().sql()));
-        for (IndexDefinition index : table.allIndexes()) {
-            var _ = index.mapExpressions(each -> each.mapSql(collect));
-        }
-        PartitionKey key = table.traits().key();
-        if (key != null) {
-            var _ = key.mapExpressions(each -> each.mapSql(collect));
-        }
-        return texts;
     }
 
     private boolean isNamedIn(String sql, CatalogEntry entry) {

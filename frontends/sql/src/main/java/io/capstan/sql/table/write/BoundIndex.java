@@ -6,7 +6,6 @@ import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.inverted.InvertedPart;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
@@ -46,23 +45,13 @@ final class BoundIndex {
         for (IndexDefinition.Part part : definition.parts()) {
             StoredExpression stored = part.expression();
             RowExpression expression =
-                    stored == null
-                            ? null
-                            : scope.forStoredText()
-                                    .value(
-                                            Parser.parseExpression(stored.sql()),
-                                            Clause.INDEX_EXPRESSION);
+                    stored == null ? null : scope.value(stored, Clause.INDEX_EXPRESSION);
             expressions.add(expression);
             types.add(expression == null ? table.column(part.column()).type() : expression.type());
         }
         StoredExpression condition = definition.predicate();
         this.predicate =
-                condition == null
-                        ? null
-                        : scope.forStoredText()
-                                .condition(
-                                        Parser.parseExpression(condition.sql()),
-                                        Clause.INDEX_PREDICATE);
+                condition == null ? null : scope.condition(condition, Clause.INDEX_PREDICATE);
         this.format = new KeyFormat(definition.storageId(), definition.parts(), types);
         this.invertedParts =
                 definition.method().isInverted() ? InvertedPart.of(definition, types) : List.of();

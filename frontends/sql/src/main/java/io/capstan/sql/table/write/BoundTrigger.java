@@ -7,7 +7,6 @@ import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.function.TriggerCall;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.BuiltInTrigger;
@@ -74,10 +73,7 @@ final class BoundTrigger {
                             : binder.emptyScope()
                                     .andQualified("old", relation)
                                     .andQualified("new", relation)
-                                    .forStoredText()
-                                    .condition(
-                                            Parser.parseExpression(stored.sql()),
-                                            Clause.TRIGGER_WHEN);
+                                    .condition(stored, Clause.TRIGGER_WHEN);
         } catch (SqlException error) {
             throw error.withoutPosition();
         }

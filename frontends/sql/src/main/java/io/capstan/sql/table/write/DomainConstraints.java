@@ -9,7 +9,6 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.DomainDefinition;
@@ -116,11 +115,7 @@ public final class DomainConstraints {
         try {
             List<RowExpression> conditions =
                     checks.stream()
-                            .map(check ->
-                                    scope.forStoredText()
-                                            .condition(
-                                                    Parser.parseExpression(check.condition().sql()),
-                                                    Clause.CHECK))
+                            .map(check -> scope.condition(check.condition(), Clause.CHECK))
                             .toList();
             return new Bound(checks, conditions, binder.finish());
         } catch (SqlException error) {

@@ -9,7 +9,6 @@ import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Replay;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
@@ -72,11 +71,7 @@ public final class WritableTable {
                             .map(check ->
                                     new Check(
                                             check,
-                                            scope.forStoredText()
-                                                    .condition(
-                                                            Parser.parseExpression(
-                                                                    check.condition().sql()),
-                                                            Clause.CHECK)))
+                                            scope.condition(check.condition(), Clause.CHECK)))
                             .toList();
             indexes =
                     table.allIndexes().stream()
@@ -129,27 +124,14 @@ public final class WritableTable {
                     names.catalog()
                             .object(DomainDefinition.class, column.type().oid())
                             .map(DomainDefinition::defaultValue)
-                            .map(value ->
-                                    scope.forStoredText()
-                                            .assignment(
-                                                    Parser.parseExpression(value.sql()),
-                                                    target,
-                                                    Clause.COLUMN_DEFAULT))
+                            .map(value -> scope.assignment(value, target, Clause.COLUMN_DEFAULT))
                             .orElse(null);
             case ColumnDefault.Value value ->
                     value.sequenceOid() != 0
                             ? null
-                            : scope.forStoredText()
-                                    .assignment(
-                                            Parser.parseExpression(value.expression().sql()),
-                                            target,
-                                            Clause.COLUMN_DEFAULT);
+                            : scope.assignment(value.expression(), target, Clause.COLUMN_DEFAULT);
             case ColumnDefault.Generated generated ->
-                    scope.forStoredText()
-                            .assignment(
-                                    Parser.parseExpression(generated.expression().sql()),
-                                    target,
-                                    Clause.GENERATED_COLUMN);
+                    scope.assignment(generated.expression(), target, Clause.GENERATED_COLUMN);
         };
     }
 

@@ -1,0 +1,154 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.format.Feature;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.relation.Bindings;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.OperatorDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SchemaPath;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.table.TextMeaning;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a new or renamed routine or operator from changing what stored texts call.
+///
+/// A text with [Bindings] does not see it. One from before cluster version 14 gets its bindings
+/// here, from the catalog as it was. What remains is refused: any change below that version, and a
+/// collision between two routines that one text calls.
+record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
+    /// Called after the statement has made all its edits.
+    void keep() {
+        for (SchemaObject object : edit.catalog().objects())
+            if (!callForm(object)
+                    .equals(callForm(before.catalog().entry(object.oid()).orElse(null))))
+                for (CatalogEntry user : before.catalog().entries())
+                    if (user.oid() != object.oid()) keep(user, object);
+    }
+
+    /// What decides the calls that an object can take, as far as a statement can change it.
+    private static List<Object> callForm(@Nullable CatalogEntry entry) {
+        return switch (entry) {
+            case RoutineDefinition routine ->
+                    List.of(
+                            routine.schemaOid(),
+                            routine.name(),
+                            routine.parameters().stream()
+                                    .map(each ->
+                                            List.of(
+                                                    each.name(),
+                                                    each.mode(),
+                                                    each.defaultSql() != null))
+                                    .toList());
+            case OperatorDefinition operator -> List.of(operator.schemaOid());
+            case null, default -> List.of();
+        };
+    }
+
+    private void keep(CatalogEntry user, SchemaObject rival) {
+        if (textsOf(user.oid()).stream().noneMatch(text -> mayCall(text, rival))) return;
+        List<StoredText> old = StoredText.in(user, before.catalog());
+        boolean hasCalls =
+                old.stream().anyMatch(text -> !TextMeaning.of(text, before).callees().isEmpty());
+        if ((hasCalls || !callSame(old, textsOf(user.oid()))) && mayRecordFor(user))
+            record(user.oid(), old);
+        if (callSame(old, textsOf(user.oid()))) return;
+        var descriptions = new ObjectDescriptions(edit.context().names());
+        throw SqlException.unsupported(
+                        "an overload of "
+                                + rival.name()
+                                + " that changes a call in "
+                                + descriptions.of(user))
+                .withHint(
+                        "Choose another name, or drop what has the call and create it again afterwards.");
+    }
+
+    private List<StoredText> textsOf(int oid) {
+        return edit.catalog()
+                .entry(oid)
+                .map(entry -> StoredText.in(entry, edit.catalog()))
+                .orElse(List.of());
+    }
+
+    private static boolean mayCall(StoredText text, SchemaObject callee) {
+        if (text.bindings().areRecorded()) return text.bindings().objects().contains(callee.oid());
+        return callee instanceof OperatorDefinition
+                || text.sql()
+                        .toLowerCase(Locale.ROOT)
+                        .contains(callee.name().replace("\"", "\"\"").toLowerCase(Locale.ROOT));
+    }
+
+    private boolean callSame(List<StoredText> old, List<StoredText> now) {
+        for (int i = 0; i < old.size(); i++) {
+            TextMeaning was = TextMeaning.of(old.get(i), before);
+            if (was.error() == null
+                    && !TextMeaning.of(now.get(i), edit.context().names()).callsSameAs(was))
+                return false;
+        }
+        return true;
+    }
+
+    private boolean mayRecordFor(CatalogEntry user) {
+        return SchemaDefinition.isTemporary(user.oid())
+                        == edit.database().temporary().areBeingEdited()
+                && edit.allows(Feature.NAME_BINDINGS);
+    }
+
+    private void record(int oid, List<StoredText> old) {
+        var found = old.stream().map(this::bindingsOf).iterator();
+        Map<ObjectProperty, Bindings> properties = new EnumMap<>(ObjectProperty.class);
+        edit.putUnchecked(
+                StoredText.map(
+                        edit.catalog().entry(oid).orElseThrow(),
+                        edit.catalog(),
+                        text -> {
+                            Bindings bindings = found.next();
+                            text.place()
+                                    .property()
+                                    .ifPresent(property ->
+                                            properties.merge(property, bindings, Bindings::and));
+                            return text.content().with(bindings);
+                        }));
+        properties.forEach(
+                (property, bindings) -> new NewTexts(edit).record(property, oid, bindings));
+    }
+
+    /// The narrowest bindings with which the text calls what it has called so far.
+    private Bindings bindingsOf(StoredText text) {
+        if (text.bindings().areRecorded()) return text.bindings();
+        SqlCatalog catalog = before.catalog();
+        TextMeaning meaning = TextMeaning.of(text, before);
+        List<Integer> used = meaning.binder().usedObjects();
+        Stream<String> schemas =
+                used.stream()
+                        .flatMap(oid -> catalog.object(SchemaObject.class, oid).stream())
+                        .map(object -> catalog.schema(object.schemaOid()).name());
+        Bindings withPath =
+                new Bindings(
+                        SchemaPath.oids(
+                                catalog,
+                                Stream.concat(Stream.of(SchemaDefinition.PUBLIC.name()), schemas)
+                                        .distinct()
+                                        .toList()),
+                        used,
+                        true);
+        return Stream.of(
+                        new Bindings(SchemaPath.oids(catalog, List.of()), used, true),
+                        withPath,
+                        withPath.asWritten())
+                .filter(each -> TextMeaning.of(text.with(each), before).callsSameAs(meaning))
+                .findFirst()
+                .orElse(Bindings.NONE);
+    }
+}
