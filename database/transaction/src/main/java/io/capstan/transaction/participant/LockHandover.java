@@ -54,7 +54,8 @@ final class LockHandover {
     }
 
     void offered(long offerTerm, boolean isLeader) {
-        if (offerTerm <= term) return;
+        // A transfer that has failed can be tried again in the same term.
+        if (offerTerm < term) return;
         // A leader that still waits for locks has none to give.
         if (isReceiving() && isLeader) return;
         term = offerTerm;
