@@ -28,6 +28,27 @@ record Interleaving(SessionScripts scripts, List<Step> steps, List<String> audit
         return of(step.session()).getFirst().sql().equals("begin");
     }
 
+    boolean isReadCommitted() {
+        return scripts.isolation().equals("read committed");
+    }
+
+    /// The last step of its transaction.
+    Step endOf(Step step) {
+        return isInBlock(step) ? of(step.session()).getLast() : step;
+    }
+
+    /// The commits that were acknowledged before the step could take its snapshot.
+    List<Step> endedBefore(Step step) {
+        if (step.sql().equals("begin")) return List.of();
+        Step first = isReadCommitted() || !isInBlock(step) ? step : of(step.session()).get(1);
+        return steps.stream()
+                .filter(end ->
+                        (end.sql().equals("commit") || !isInBlock(end))
+                                && !end.isConflict()
+                                && end.answered() < first.sent())
+                .toList();
+    }
+
     @Override
     public String toString() {
         return scripts.isolation()

@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.capstan.checker.io.PostgresServer;
 import io.capstan.core.random.Randomness;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.ArrayDeque;
@@ -37,12 +38,14 @@ class InterleavingsTest extends SimulatedSqlCases {
     @Test
     void postgresCouldHaveGivenEveryResult() throws Exception {
         assumeTrue(
-                ReferencePostgres.isInstalled() || System.getenv("CI") != null,
+                PostgresServer.isInstalled() || System.getenv("CI") != null,
                 "PostgreSQL is not installed");
         connections = List.of(connect(1), connect(2), connect(3));
         Map<String, Integer> verdicts = new TreeMap<>();
         List<String> impossible = new ArrayList<>();
-        try (var postgres = new ReferencePostgres()) {
+        // It finds no deadlock by itself, so that the replay can choose the victim.
+        try (var postgres =
+                new PostgresServer("--deadlock_timeout=1h", "--statement_timeout=60s")) {
             var replay = new PostgresReplay(postgres);
             for (long seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
                 Interleaving run = interleave(new Randomness(seed));

@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.checker.io.PostgresServer;
 import io.capstan.sqlsim.Interleaving.Step;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,24 +32,33 @@ final class PostgresReplay {
         /// The same for the transactions without a conflict.
         OWN_CONFLICT,
         /// The same in another order of the sessions. Only where Capstan may move a snapshot, or
-        /// does not wait: to skip a duplicate, to change a unique column to which no child refers,
-        /// or for an open schema change outside a block.
+        /// does not wait: to skip an updated duplicate, to change a unique column to which no child
+        /// refers, or for an open schema change outside a block.
         OTHER_ORDER,
         IMPOSSIBLE
     }
 
     private static final int MAX_TIMINGS = 300;
+    private static final String WRITES_CHILD = "(insert into child|update child|select adopt).*";
 
-    private final ReferencePostgres.Session observer;
-    private final List<ReferencePostgres.Session> sessions;
+    private final ReferenceSession observer;
+    private final List<ReferenceSession> sessions;
     private final Map<Integer, CompletableFuture<String>> running = new TreeMap<>();
     private boolean needsSchema = true;
     private boolean hasOwnConflict;
+
+    /// The statements for which only PostgreSQL has waited.
+    private final Set<Step> waits = new HashSet<>();
+
     private String difference = "";
 
-    PostgresReplay(ReferencePostgres postgres) throws IOException {
-        observer = postgres.connect();
-        sessions = List.of(postgres.connect(), postgres.connect(), postgres.connect());
+    PostgresReplay(PostgresServer postgres) throws IOException {
+        observer = new ReferenceSession(postgres);
+        sessions =
+                List.of(
+                        new ReferenceSession(postgres),
+                        new ReferenceSession(postgres),
+                        new ReferenceSession(postgres));
     }
 
     /// Where the last interleaving has first differed.
@@ -58,23 +68,53 @@ final class PostgresReplay {
 
     Verdict judge(Interleaving run) {
         difference = "";
+        waits.clear();
         List<Map<Step, Integer>> timings = timings(run);
         if (replays(run, timings.getFirst(), false) && !hasOwnConflict) return Verdict.SAME;
+        if (run.steps().stream().anyMatch(step -> isUnlistedConflict(run, step)))
+            return Verdict.IMPOSSIBLE;
         for (Map<Step, Integer> timing : timings)
             if (replays(run, timing, true))
                 return hasOwnConflict ? Verdict.OWN_CONFLICT : Verdict.LONGER_WAIT;
         boolean mayReorder =
-                !run.scripts().isolation().equals("read committed")
-                        || run.steps().stream()
-                                .anyMatch(step ->
-                                        (step.sql().endsWith("do nothing")
-                                                        && step.answer().equals("0"))
-                                                || step.sql().contains("set u =")
-                                                || (run.scripts().changesSchema()
-                                                        && !run.isInBlock(step)));
+                !run.isReadCommitted()
+                        || waits.stream().anyMatch(step -> isWaitOnlyThere(run, step));
         return mayReorder && completes(run, List.of(), new HashSet<>())
                 ? Verdict.OTHER_ORDER
                 : Verdict.IMPOSSIBLE;
+    }
+
+    private static boolean isWaitOnlyThere(Interleaving run, Step step) {
+        return (step.sql().endsWith("do nothing")
+                        && step.answer().equals("0")
+                        && isOpenBeside(run, step, "update t set [nu] .*|.* do update .*"))
+                || (step.sql().contains("set u =") && isOpenBeside(run, step, WRITES_CHILD))
+                || (step.sql().matches(WRITES_CHILD) && isOpenBeside(run, step, ".*set u =.*"))
+                || (!run.isInBlock(step) && isOpenBeside(run, step, "alter .* add c\\d.*"));
+    }
+
+    /// Whether another transaction that was open during the step had sent such a statement.
+    private static boolean isOpenBeside(Interleaving run, Step step, String pattern) {
+        return run.steps().stream()
+                .anyMatch(other ->
+                        other.session() != step.session()
+                                && other.sql().matches(pattern)
+                                && other.sent() <= step.answered()
+                                && run.endOf(other).answered() >= step.sent());
+    }
+
+    /// Under READ COMMITTED, only the kinds that the manual lists may end in 40001.
+    private static boolean isUnlistedConflict(Interleaving run, Step step) {
+        if (!run.isReadCommitted() || !step.answer().equals("40001")) return false;
+        boolean hasRolledBack =
+                run.of(step.session()).stream()
+                        .anyMatch(own -> own.sql().startsWith("rollback to"));
+        boolean sharesTable =
+                run.steps().stream()
+                        .anyMatch(other ->
+                                other.session() != step.session()
+                                        && other.sql().startsWith("lock t in share"));
+        return !step.sql().equals("commit") || !(hasRolledBack || sharesTable);
     }
 
     /// The round in which each statement arrives, the fewest delays first. A conflict may never
@@ -120,7 +160,7 @@ final class PostgresReplay {
         return hasSameTables(run);
     }
 
-    /// Searches the orders in which no statement waits.
+    /// Searches the orders in which no statement waits, or passes a transaction that it must see.
     private boolean completes(Interleaving run, List<Step> start, Set<Set<Step>> tried) {
         reset(run);
         for (Step step : start) {
@@ -140,6 +180,7 @@ final class PostgresReplay {
         Set<Integer> seen = new HashSet<>();
         for (Step next : run.steps()) {
             if (start.contains(next) || !seen.add(next.session())) continue;
+            if (!start.containsAll(run.endedBefore(next))) continue;
             if (completes(run, Stream.concat(start.stream(), Stream.of(next)).toList(), tried))
                 return true;
             if (next.sql().equals("begin")) break;
@@ -154,6 +195,7 @@ final class PostgresReplay {
 
     private boolean agrees(Step step) {
         String answer = Objects.requireNonNull(running.get(step.session())).getNow("waits");
+        if (answer.equals("waits")) waits.add(step);
         if (!answer.equals(step.answer()))
             return differs("statement " + step.sent() + " => " + answer);
         running.remove(step.session());
@@ -242,7 +284,7 @@ final class PostgresReplay {
 
     private void reset(Interleaving run) {
         List.copyOf(running.keySet()).forEach(this::cancel);
-        for (ReferencePostgres.Session session : sessions)
+        for (ReferenceSession session : sessions)
             session.run(
                     "rollback; set default_transaction_isolation = '"
                             + run.scripts().isolation()

@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.capstan.checker.io.PostgresServer;
 import io.capstan.core.random.Randomness;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
@@ -21,12 +22,12 @@ class RoutineProgramsTest extends SimulatedSqlCases {
     @Test
     void programsGetTheAnswersOfPostgres() throws Exception {
         assumeTrue(
-                ReferencePostgres.isInstalled() || System.getenv("CI") != null,
+                PostgresServer.isInstalled() || System.getenv("CI") != null,
                 "PostgreSQL is not installed");
         SqlConnection session = connect(1);
         List<String> differences = new ArrayList<>();
-        try (var postgres = new ReferencePostgres()) {
-            ReferencePostgres.Session reference = postgres.connect();
+        try (var postgres = new PostgresServer()) {
+            ReferenceSession reference = new ReferenceSession(postgres);
             for (long seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
                 run(
                         session,

@@ -3,6 +3,7 @@ package io.capstan.sql.differential;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.checker.io.PostgresServer;
 import io.capstan.core.Bytes;
 import io.capstan.sql.OtherPrograms;
 import io.capstan.sql.session.TestDatabase;
@@ -56,12 +57,12 @@ final class DifferentialTest {
 
     @AfterAll
     static void stopPostgres() throws Exception {
-        if (server != null) server.stop();
+        if (server != null) server.close();
     }
 
     @BeforeEach
     void connect() throws Exception {
-        postgres = requireNonNull(server).connect("postgres");
+        postgres = new PostgresConnection(requireNonNull(server).socketFile(), "postgres");
         postgres.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
     }
 
@@ -92,7 +93,8 @@ final class DifferentialTest {
     void scriptsGetTheAnswersOfPostgres(Path file) throws Exception {
         postgres.run("DROP DATABASE IF EXISTS capstan WITH (FORCE)");
         postgres.run("CREATE DATABASE capstan");
-        try (PostgresConnection fresh = requireNonNull(server).connect("capstan")) {
+        try (PostgresConnection fresh =
+                new PostgresConnection(requireNonNull(server).socketFile(), "capstan")) {
             for (Script.Step step : Script.run(file, fresh, capstan)) {
                 if (!step.agrees()) differences.add(step.toString());
             }

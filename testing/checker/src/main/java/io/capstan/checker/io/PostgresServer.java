@@ -1,6 +1,8 @@
-package io.capstan.sql.differential;
+package io.capstan.checker.io;
 
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A PostgreSQL 15 of the test's own, in a temporary folder. It listens only on a socket file
-/// there.
-final class PostgresServer {
-    static final Path PROGRAMS =
+/// A PostgreSQL 15 with which a test compares its results, in a temporary folder. It listens only
+/// on a socket file there.
+public final class PostgresServer implements AutoCloseable {
+    public static final Path PROGRAMS =
             Path.of(System.getProperty("capstan.postgres.bin", "/usr/lib/postgresql/15/bin"));
 
     private static final int PATIENCE_SECONDS = 60;
@@ -24,8 +26,10 @@ final class PostgresServer {
 
     private final Path folder;
     private final Process process;
+    private final List<SocketChannel> connections = new ArrayList<>();
 
-    PostgresServer() throws IOException, InterruptedException {
+    /// Returns when it accepts connections. A setting has the form `--name=value`.
+    public PostgresServer(String... settings) throws IOException, InterruptedException {
         // The JVM's temporary folder may be private to root.
         Path parent = Path.of(IS_ROOT ? "/tmp" : System.getProperty("java.io.tmpdir"));
         folder = Files.createTempDirectory(parent, "capstan-postgres");
@@ -41,41 +45,53 @@ final class PostgresServer {
                         "--locale=C",
                         "--lc-ctype=C.UTF-8");
         if (initdb.waitFor() != 0) throw failure();
-        process =
-                start(
-                        "postgres",
-                        "-Ddata",
-                        "-p5432",
-                        "-k" + folder,
-                        "--listen_addresses=",
-                        "--fsync=off",
-                        "--jit=off",
-                        "--autovacuum=off",
-                        "--timezone=UTC",
-                        "--log_min_messages=log",
-                        "--log_min_error_statement=panic",
-                        "--statement_timeout=10s");
+        var arguments =
+                new ArrayList<>(
+                        List.of(
+                                "-Ddata",
+                                "-p5432",
+                                "-k" + folder,
+                                "--listen_addresses=",
+                                "--fsync=off",
+                                "--jit=off",
+                                "--autovacuum=off",
+                                "--timezone=UTC",
+                                "--log_min_messages=log",
+                                "--log_min_error_statement=panic",
+                                "--statement_timeout=10s"));
+        arguments.addAll(List.of(settings));
+        process = start("postgres", arguments.toArray(String[]::new));
+        awaitStart();
     }
 
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         return Files.isExecutable(PROGRAMS.resolve("postgres"));
     }
 
-    /// Waits until the server accepts connections.
-    PostgresConnection connect(String database) throws IOException, InterruptedException {
+    public SocketChannel connect() throws IOException {
+        connections.add(SocketChannel.open(UnixDomainSocketAddress.of(socketFile())));
+        return connections.getLast();
+    }
+
+    /// For connections that the caller closes before the server.
+    public Path socketFile() {
+        return folder.resolve(".s.PGSQL.5432");
+    }
+
+    private void awaitStart() throws IOException, InterruptedException {
         for (int waited = 0; waited < PATIENCE_SECONDS * 1000; waited += POLL_MILLIS) {
             if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) break;
-            if (log().contains("ready to accept connections"))
-                return new PostgresConnection(folder.resolve(".s.PGSQL.5432"), database);
+            if (log().contains("ready to accept connections")) return;
         }
         throw failure();
     }
 
-    /// Connections must be closed first.
-    void stop() throws IOException, InterruptedException {
+    @Override
+    public void close() throws IOException {
+        for (SocketChannel connection : connections) connection.close();
         process.destroy();
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
-            process.destroyForcibly().waitFor();
+        process.onExit().completeOnTimeout(process, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+        process.destroyForcibly().onExit().join();
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.toList().reversed()) Files.delete(file);
         }
