@@ -202,6 +202,55 @@ class LocksTest extends SimulatedSqlCases {
     }
 
     @Test
+    void doNothingWaitsForTheRemovalOfItsDuplicateButNotForALock() {
+        run(
+                one,
+                "create table k (id int primary key, u int unique)",
+                "insert into k values (1, 1), (2, 2), (3, 3)",
+                "begin",
+                "select id from k for update");
+        String insert = "insert into k values (1, 1), (2, 2), (3, 3) on conflict do nothing";
+        assertThat(answer(two, insert)).isEqualTo("0");
+        run(one, "delete from k where id = 3");
+        SentStatement all = waiting(two, insert);
+        run(one, "delete from k where id = 1", "commit");
+        assertThat(answer(all)).isEqualTo("2");
+        for (String end : List.of("rollback", "commit")) {
+            run(one, "begin", "update k set u = 9 where id = 2");
+            SentStatement single =
+                    waiting(two, "insert into k values (4, 2) on conflict (u) do nothing");
+            run(one, end);
+            assertThat(answer(single)).isEqualTo(end.equals("commit") ? "1" : "0");
+        }
+    }
+
+    @Test
+    void migrationsOfSeveralKindsWaitOnlyForWhatTheyUse() {
+        run(
+                one,
+                "create type e as enum ('a')",
+                "begin",
+                "alter table t add x e default 'a'",
+                "create function f() returns int return 1");
+        run(
+                two,
+                "begin",
+                "alter table log add x int",
+                "create function g() returns int return 2",
+                "grant select on t to public");
+        SentStatement rename = waiting(two, "alter type e rename value 'a' to 'b'");
+        run(one, "commit");
+        assertThat(answer(rename)).isEqualTo("0");
+        assertThat(
+                        run(
+                                two,
+                                "commit",
+                                "insert into t values (4, 0)",
+                                "select f() + g() from t where id = 4 and x = 'b'"))
+                .containsExactly(3L);
+    }
+
+    @Test
     void aLongWaitIsNoDeadlock() {
         run(one, "begin", "select 1 from pg_advisory_xact_lock(1)");
         run(two, "begin", "update t set n = 1");

@@ -41,7 +41,7 @@ class ShortStatementsTest extends SimulatedSqlCases {
             loop update t set email = email || 'x' where email = 'b' returning id, email
             loop insert into t values (3, 30, 'c'), (4, 40, 'd') returning id
             loop insert into t values (3, 1) on conflict (id) do update set n = t.n + 1 returning n
-            loop insert into t values (3, 1) on conflict do nothing
+            thread insert into t values (3, 1) on conflict do nothing
             loop insert into child values (1, 3), (2, 4)
             loop select t.n from child join t on t.id = parent where child.id = 2
             loop delete from child where id = 2

@@ -77,6 +77,7 @@ final class OpenPortal {
         if (state != State.NEW) return answer == Offer.COMPLETED;
         if (!statement.isShort()) return false;
         if (syncFollows && isUnlimited(maxRows)) portal.markLastBeforeSync();
+        if (!isUnlimited(maxRows)) portal.expectRows(maxRows);
         offer.make(then ->
                 portal.offer(given -> {
                     answer = given;
@@ -111,6 +112,7 @@ final class OpenPortal {
         boolean unlimited = isUnlimited(maxRows);
         boolean resumed = state == State.SUSPENDED;
         if (!resumed && answer == null && unlimited && syncFollows) portal.markLastBeforeSync();
+        if (!unlimited || resumed) portal.expectRows(unlimited ? Integer.MAX_VALUE : maxRows);
         state = State.FAILED; // Stays if the statement throws.
         long limit = unlimited ? Long.MAX_VALUE : maxRows;
         long sent = sendRows(limit, session.typeContext(), out);

@@ -6,12 +6,12 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.PartitionedKeys;
 import io.capstan.sql.table.transaction.StorageKeys;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /// Keys that a transaction has locked or written. One thread adds to it, in constant time, and any
@@ -40,12 +40,20 @@ final class KeyLog {
         }
     }
 
-    private static final class Link {
-        final Entry entry;
-        final @Nullable Link older;
+    /// A state of the log.
+    static final class Link {
+        private final Entry entry;
 
-        Link(Entry entry, @Nullable Link older) {
+        /// How often the key was added; negative for a removal.
+        private final int count;
+
+        private final int length;
+        private final @Nullable Link older;
+
+        private Link(Entry entry, int count, @Nullable Link older) {
             this.entry = entry;
+            this.count = count;
+            this.length = older == null ? 1 : older.length + 1;
             this.older = older;
         }
     }
@@ -53,30 +61,68 @@ final class KeyLog {
     private record GroupKey(String keyspace, Bytes target, boolean exclusive) {}
 
     private volatile @Nullable Link newest;
-    private int size;
+
     private int compactionSize = FIRST_COMPACTION_ENTRIES;
 
     /// The log of a staged transaction ends at the limit of all others.
     void add(String keyspace, Bytes key, boolean exclusive) {
-        if (size >= KvTransaction.MAX_ROWS) return;
-        newest = new Link(new Entry(keyspace, key, exclusive), newest);
-        if (++size == compactionSize) compact();
+        append(new Entry(keyspace, key, exclusive), 1);
+    }
+
+    /// Takes back one [#add] of the key, in either mode.
+    void remove(String keyspace, Bytes key) {
+        append(new Entry(keyspace, key, false), -1);
+    }
+
+    @Nullable Link state() {
+        return newest;
+    }
+
+    void restore(@Nullable Link state) {
+        newest = state;
+    }
+
+    private void append(Entry entry, int count) {
+        var link = new Link(entry, count, newest);
+        if (link.length > KvTransaction.MAX_ROWS) return;
+        newest = link;
+        if (link.length >= compactionSize) compact();
     }
 
     private void compact() {
-        SequencedSet<Entry> distinct = entries();
         Link compacted = null;
-        for (Entry entry : distinct) compacted = new Link(entry, compacted);
+        List<Link> totals = totals();
+        for (Link total : totals) compacted = new Link(total.entry, total.count, compacted);
         newest = compacted;
-        size = distinct.size();
-        compactionSize = Math.max(FIRST_COMPACTION_ENTRIES, 2 * size);
+        compactionSize = Math.max(FIRST_COMPACTION_ENTRIES, 2 * totals.size());
+    }
+
+    /// One for each key that is left, in its strongest mode. The oldest first.
+    private List<Link> totals() {
+        Deque<Link> links = new ArrayDeque<>();
+        for (Link link = newest; link != null; link = link.older) links.addFirst(link);
+        Map<Entry, Link> totals = new LinkedHashMap<>();
+        for (Link link : links) {
+            var key = new Entry(link.entry.keyspace(), link.entry.key(), false);
+            Link earlier = totals.get(key);
+            int count = link.count + (earlier == null ? 0 : earlier.count);
+            if (count <= 0) totals.remove(key);
+            else
+                totals.put(
+                        key,
+                        new Link(
+                                earlier != null && earlier.entry.exclusive()
+                                        ? earlier.entry
+                                        : link.entry,
+                                count,
+                                null));
+        }
+        return List.copyOf(totals.values());
     }
 
     /// The oldest first.
-    SequencedSet<Entry> entries() {
-        SequencedSet<Entry> entries = new LinkedHashSet<>();
-        for (Link link = newest; link != null; link = link.older) entries.addFirst(link.entry);
-        return entries;
+    List<Entry> entries() {
+        return totals().stream().map(total -> total.entry).toList();
     }
 
     List<LockGroup> groups(LockGroup.Status status) {

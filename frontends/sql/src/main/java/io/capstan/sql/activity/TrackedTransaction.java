@@ -28,6 +28,7 @@ final class TrackedTransaction implements KvTransaction {
     private final KeyLog written = new KeyLog();
     private volatile KeyLog expected = new KeyLog();
     private boolean listed;
+    private @Nullable TrackedLocks locks;
 
     TrackedTransaction(KvTransaction store, SessionActivity session) {
         this.store = store;
@@ -88,7 +89,8 @@ final class TrackedTransaction implements KvTransaction {
 
     @Override
     public KvLocks locks() {
-        return store.locks();
+        if (locks == null) locks = new TrackedLocks(store, held);
+        return locks;
     }
 
     @Override

@@ -11,6 +11,10 @@ public interface Portal {
     /// transaction, it may commit before it returns a row, and so retry a commit that fails.
     void markLastBeforeSync();
 
+    /// Tells the portal that the next so many rows will be read, and perhaps no more. If that comes
+    /// before [#offer] and the first [#next], a query in a block locks only the rows that are read.
+    default void expectRows(int count) {}
+
     /// Offers the run of a [PreparedStatement#isShort] statement, before the first [#next]. Never
     /// waits. `then` is called once, on the event loop, perhaps before this returns; until then the
     /// session gets no other call.

@@ -1,23 +1,33 @@
 package io.capstan.sql.execution;
 
-import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// [LockRows] for a cursor: finds all rows at once, in the snapshot of its statement, but locks
-/// each only when it is fetched. Other statements may have run by then.
-public record LockAsFetched(LockRows rows, Candidates candidates) implements Operator {
-    /// Knows what has become of the rows. Each call concerns the one in the slots.
+/// [LockRows] for a cursor or portal. Its rows were [found][PostponedLocks] in the snapshot of its
+/// statement, but each is locked only when it is fetched. Other statements may have run by then.
+///
+/// @param limit no batch goes beyond this many rows
+public record LockAsFetched(
+        LockRows rows, List<@Nullable Object[]> found, long limit, Candidates candidates)
+        implements Operator {
+    private static final int MAX_BATCH_ROWS = 1000;
+
+    /// Knows the reader, and what has become of the row in the slots.
     public interface Candidates {
+        /// How many rows the reader is sure to take next; at least 1.
+        long demand();
+
+        /// Whether rows that the query does not need can be read without causing conflicts.
+        boolean mayReadAhead();
+
         void found();
 
         /// They take this much memory.
@@ -29,83 +39,72 @@ public record LockAsFetched(LockRows rows, Candidates candidates) implements Ope
         void requireNotMoved();
     }
 
-    /// The plan with its locks postponed. Empty if a subquery would then run in a later snapshot.
-    public static Optional<Subplan> in(Subplan plan, Candidates candidates) {
-        return hasSubquery(plan.outputs())
-                ? Optional.empty()
-                : in(plan.root(), candidates).map(root -> new Subplan(root, plan.outputs()));
-    }
-
-    private static Optional<Operator> in(Operator operator, Candidates candidates) {
-        return switch (operator) {
-            case Compute(Operator input, List<Compute.Output> outputs)
-                    when !hasSubquery(outputs.stream().map(Compute.Output::value).toList()) ->
-                    in(input, candidates).map(rows -> new Compute(rows, outputs));
-            // With a LIMIT, finding all rows could cost far more than locking these few.
-            case Limit(Operator input, Limit.Bounds bounds)
-                    when bounds.count() instanceof Constant none && none.value() == null ->
-                    in(input, candidates).map(rows -> new Limit(rows, bounds));
-            case OneTimeFilter(Operator input, List<Expression> conditions) ->
-                    in(input, candidates).map(rows -> new OneTimeFilter(rows, conditions));
-            case LockRows rows
-                    when !hasSubquery(rows.recheck().conditions())
-                            && rows.recheck().outerJoins().stream()
-                                    .noneMatch(join -> hasSubquery(join.conditions()))
-                            && rows.locks().stream()
-                                    .noneMatch(lock -> lock.table().table().hasDescendants()) ->
-                    Optional.of(new LockAsFetched(rows, candidates));
-            default -> Optional.empty();
-        };
-    }
-
-    private static boolean hasSubquery(List<Expression> expressions) {
-        return expressions.stream()
-                .anyMatch(each -> each instanceof Subquery || hasSubquery(each.operands()));
-    }
+    @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
+    private record Row(@Nullable Object[] slots, boolean isChanged) {}
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         List<TableReader> readers =
                 rows.locks().stream().map(lock -> lock.table().reader(execution)).toList();
-        readers.forEach(TableReader::prepareToLock);
-        Deque<@Nullable Object[]> unlocked = findAll(execution);
-        return () -> {
-            while (!unlocked.isEmpty()) {
-                rows.slots().load(execution, unlocked.remove());
-                if (!candidates.isChangedByOwnTransaction() && lock(readers, execution))
-                    return true;
+        Iterator<@Nullable Object[]> unlocked = found.iterator();
+        Deque<Row> locked = new ArrayDeque<>();
+        return new Cursor() {
+            private long left = limit;
+
+            @Override
+            public boolean next() {
+                while (!locked.isEmpty() || unlocked.hasNext()) {
+                    if (locked.isEmpty()) lockBatch();
+                    else if (qualifies(locked.remove(), execution)) {
+                        left--;
+                        return true;
+                    }
+                }
+                return false;
             }
-            return false;
+
+            private void lockBatch() {
+                int size = Math.clamp(Math.min(left, candidates.demand()), 1, MAX_BATCH_ROWS);
+                List<Row> batch = new ArrayList<>();
+                while (batch.size() < size && unlocked.hasNext()) {
+                    var row = new Row(unlocked.next(), false);
+                    if (qualifies(row, execution)) batch.add(row);
+                }
+                for (int i = 0; i < readers.size() && !batch.isEmpty(); i++)
+                    batch = lock(batch, rows.locks().get(i), readers.get(i), execution);
+                locked.addAll(batch);
+            }
         };
     }
 
-    private Deque<@Nullable Object[]> findAll(Execution execution) {
-        MemoryBudget memory = execution.renewMemory(rows.memorySlot());
-        Deque<@Nullable Object[]> found = new ArrayDeque<>();
-        for (Cursor input = rows.input().open(execution, ALL_ROWS); input.next(); ) {
-            found.add(rows.slots().save(execution));
-            memory.reserve(found.getLast());
-            candidates.found();
-        }
-        candidates.allFound(memory.reservedBytes());
-        return found;
+    /// Leaves the row in the slots.
+    private boolean qualifies(Row row, Execution execution) {
+        rows.slots().load(execution, row.slots());
+        return !candidates.isChangedByOwnTransaction()
+                && (!row.isChanged() || rows.recheck().passes(execution));
     }
 
-    /// Returns whether the newest version of the row belongs to the result.
-    private boolean lock(List<TableReader> readers, Execution execution) {
-        boolean changed = false;
-        for (int i = 0; i < readers.size(); i++) {
-            KeyLookup lookup = rows.locks().get(i);
-            RowLock lock = Objects.requireNonNull(lookup.lock());
-            Object[] key = Objects.requireNonNull(lookup.evaluateKey(execution));
-            @Nullable Object[] newest =
-                    readers.get(i).lock(List.<Object[]>of(key), lock).getFirst();
-            changed |= newest == null || LockRows.differs(lookup.table(), newest, execution);
+    /// Returns the rows that are still there, with the newest values of this table.
+    private List<Row> lock(
+            List<Row> batch, KeyLookup lookup, TableReader reader, Execution execution) {
+        RowLock lock = Objects.requireNonNull(lookup.lock());
+        List<Object[]> keys = new ArrayList<>();
+        for (Row row : batch) {
+            rows.slots().load(execution, row.slots());
+            keys.add(Objects.requireNonNull(lookup.evaluateKey(execution)));
+        }
+        List<@Nullable Object @Nullable []> values = reader.lock(keys, lock);
+        List<Row> present = new ArrayList<>();
+        for (int i = 0; i < batch.size(); i++) {
+            rows.slots().load(execution, batch.get(i).slots());
+            @Nullable Object[] newest = values.get(i);
+            boolean changed = newest == null || LockRows.differs(lookup.table(), newest, execution);
             if (changed && lock.waitPolicy() != RowLock.WaitPolicy.SKIP_LOCKED)
                 candidates.requireNotMoved();
-            if (!lookup.load(newest, execution)) return false;
+            if (lookup.load(newest, execution))
+                present.add(changed ? new Row(rows.slots().save(execution), true) : batch.get(i));
         }
-        return !changed || rows.recheck().passes(execution);
+        return present;
     }
 
     @Override

@@ -27,6 +27,7 @@ record CopyCommands(EngineSession session) {
     StatementResult copyIn(Command.CopyFrom copy) {
         session.context().requireReadWrite("COPY FROM");
         session.context().allowStaging();
+        session.context().transaction().protectTables();
         var load = new CopyIn(copy, session.context());
         session.context().forbidRepetition();
         return StatementResult.of("COPY " + load.run(session.client()));

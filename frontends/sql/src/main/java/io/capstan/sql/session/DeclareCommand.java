@@ -66,7 +66,7 @@ final class DeclareCommand implements Plan {
         if (declare.options().held()) context.requireUnrestricted("create a cursor WITH HOLD");
         Cursors cursors = context.state().cursors();
         cursors.requireRoomFor(declare.name());
-        StatementResult rows = plan.runAsCursor(parameters);
+        StatementResult rows = plan.runAsCursor(parameters, 0);
         if (declare.options().held()) cursors.hold(rows, context.memoryLimitBytes());
         context.forbidRepetition();
         cursors.declare(

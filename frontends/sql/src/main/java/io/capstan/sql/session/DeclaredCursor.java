@@ -113,6 +113,7 @@ final class DeclaredCursor {
 
             @Override
             public @Nullable Object @Nullable [] next() {
+                rows.lockedRows().expect(left);
                 if (left-- <= 0) return null;
                 moveTo(Math.max(0, position + Long.signum(count)));
                 return visibleRow();

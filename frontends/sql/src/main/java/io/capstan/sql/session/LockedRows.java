@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Cursor;
@@ -11,6 +12,7 @@ import io.capstan.sql.execution.LockAsFetched;
 import io.capstan.sql.execution.LockRows;
 import io.capstan.sql.execution.OneTimeFilter;
 import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.PostponedLocks;
 import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expressions;
@@ -27,8 +29,11 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The table rows behind the unread rows of a query with FOR UPDATE or FOR SHARE.
@@ -57,6 +62,8 @@ final class LockedRows {
     /// For each locked row, the last savepoint before its first change.
     private final Map<RowId, Long> changedAfter = new LinkedHashMap<>();
 
+    private long demand;
+
     private LockedRows(List<TableColumns> tables) {
         this.tables = tables;
     }
@@ -64,9 +71,7 @@ final class LockedRows {
     static LockedRows of(QueryPlan plan) {
         List<KeyLookup> locks =
                 locksOf(plan.subplan().root()).stream()
-                        .filter(lock ->
-                                lock.table().table() instanceof StoredTable table
-                                        && !table.hasDescendants())
+                        .filter(lock -> lock.table().table() instanceof StoredTable)
                         .toList();
         return locks.isEmpty()
                 ? NONE
@@ -85,33 +90,72 @@ final class LockedRows {
         };
     }
 
-    /// A result that locks each row when it is read; empty if the plan does not allow that.
+    /// Whether the query locks the rows that it finds, and not just one key that it names.
+    static boolean areSeveral(QueryPlan plan) {
+        return locksOf(plan.subplan().root()).stream()
+                .anyMatch(lock -> lock.conditions().isEmpty());
+    }
+
+    /// A result that locks each row when it is read; empty if the plan does not allow that. The
+    /// `firstRows` are locked now, while the statement can still start again.
     Optional<StatementResult> lockAsFetched(
-            QueryPlan plan, Execution execution, SqlTransaction transaction) {
+            QueryPlan plan, Execution execution, SqlTransaction transaction, int firstRows) {
         if (tables.isEmpty()) return Optional.empty();
+        demand = firstRows;
         var candidates = new Candidates(execution, transaction);
-        return LockAsFetched.in(plan.subplan(), candidates)
-                .map(lazy -> {
-                    Cursor rows = lazy.root().open(execution, 1);
-                    return StatementResult.lockingAsFetched(
-                            () ->
-                                    rows.next()
-                                            ? Expressions.evaluate(lazy.outputs(), execution)
-                                            : null,
-                            this,
-                            candidates.bytes);
-                });
+        Operator lazy = postponeLocks(plan, execution, candidates).orElse(null);
+        if (lazy == null) return Optional.empty();
+        transaction.verifyCatalog();
+        Cursor rows = lazy.open(execution, 1);
+        RowCursor values =
+                () -> {
+                    if (!transaction.continueQuery(rows::next)) return null;
+                    demand--;
+                    return Expressions.evaluate(plan.subplan().outputs(), execution);
+                };
+        StatementResult result =
+                StatementResult.lockingAsFetched(values, this, candidates.bytes, firstRows);
+        candidates.isInStatement = false;
+        return Optional.of(result);
+    }
+
+    /// An error may come from a row or subquery that the query does not need.
+    private static Optional<Operator> postponeLocks(
+            QueryPlan plan, Execution execution, Candidates candidates) {
+        try {
+            return new PostponedLocks(execution, candidates).in(plan.subplan());
+        } catch (SqlException error) {
+            if (error.state() == SqlState.QUERY_CANCELED
+                    || error.state() == SqlState.LOCK_NOT_AVAILABLE) throw error;
+            return Optional.empty();
+        }
+    }
+
+    /// The reader takes this many further rows, so they can be locked together.
+    void expect(long rows) {
+        if (!tables.isEmpty()) demand = rows;
     }
 
     private final class Candidates implements LockAsFetched.Candidates {
         private final Execution execution;
         private final SqlTransaction transaction;
-        private final List<Predicate<Bytes>> moves = new ArrayList<>();
+        private final Map<Integer, Predicate<Bytes>> movesByTable = new TreeMap<>();
+        private boolean isInStatement = true;
         private long bytes;
 
         Candidates(Execution execution, SqlTransaction transaction) {
             this.execution = execution;
             this.transaction = transaction;
+        }
+
+        @Override
+        public long demand() {
+            return Math.max(1, demand);
+        }
+
+        @Override
+        public boolean mayReadAhead() {
+            return transaction.canRestartStatement();
         }
 
         @Override
@@ -123,14 +167,15 @@ final class LockedRows {
         @Override
         public void allFound(long rowBytes) {
             bytes = rowBytes;
-            for (TableColumns use : tables)
-                moves.add(
-                        transaction.watchMoves(
-                                ((StoredTable) use.table()).definition(),
-                                changedAfter.keySet().stream()
-                                        .filter(id -> id.tableOid() == use.table().oid())
-                                        .map(RowId::key)
-                                        .toList()));
+            Map<Integer, List<Bytes>> keys = new TreeMap<>();
+            for (RowId id : changedAfter.keySet())
+                keys.computeIfAbsent(id.tableOid(), _ -> new ArrayList<>()).add(id.key());
+            for (TableDefinition table : definitions()) {
+                List<Bytes> its = keys.get(table.oid());
+                if (its == null) continue;
+                transaction.dependOnLocks(table);
+                movesByTable.put(table.oid(), transaction.watchMoves(table, its));
+            }
         }
 
         @Override
@@ -143,9 +188,13 @@ final class LockedRows {
 
         @Override
         public void requireNotMoved() {
-            for (int i = 0; i < tables.size(); i++)
-                if (moves.get(i).test(currentRow(tables.get(i), execution).key()))
-                    throw StatementRestart.refusal();
+            for (TableColumns table : tables) {
+                RowId id = currentRow(table, execution);
+                if (!Objects.requireNonNull(movesByTable.get(id.tableOid())).test(id.key()))
+                    continue;
+                if (isInStatement) execution.context().rowVanished();
+                throw StatementRestart.refusal();
+            }
         }
     }
 
@@ -171,8 +220,7 @@ final class LockedRows {
 
     /// The keys of the rows are only good for the storage that they were read from.
     void requireInPlace(SqlCatalog changed, String command) {
-        for (TableColumns use : tables) {
-            TableDefinition read = ((StoredTable) use.table()).definition();
+        for (TableDefinition read : definitions()) {
             if (read.storage().isKeyValueTable()
                     || (changed.entry(read.oid()).orElse(null) instanceof TableDefinition now
                             && now.storage().id() == read.storage().id())) continue;
@@ -184,6 +232,16 @@ final class LockedRows {
                             read.name())
                     .withHint("Close the cursor that locks its rows first.");
         }
+    }
+
+    private List<TableDefinition> definitions() {
+        return tables.stream()
+                .map(use -> (StoredTable) use.table())
+                .flatMap(table ->
+                        table.hasDescendants()
+                                ? table.tree().withRows().stream()
+                                : Stream.of(table.definition()))
+                .toList();
     }
 
     void rollbackTo(long savepoint) {
@@ -203,6 +261,8 @@ final class LockedRows {
         @Nullable Object[] row = new Object[table.columns().size()];
         for (Index.Part part : table.primaryIndex().orElseThrow().parts())
             row[part.column()] = execution.get(use.slots().get(part.column()));
-        return new RowId(table.oid(), table.keyOf(row));
+        return table.hasDescendants()
+                ? new RowId(table.tree().memberOf(row).oid(), table.tree().keyOf(row))
+                : new RowId(table.oid(), table.keyOf(row));
     }
 }

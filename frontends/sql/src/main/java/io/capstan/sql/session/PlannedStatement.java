@@ -166,6 +166,24 @@ final class PlannedStatement implements PreparedStatement {
         return hasRun(session.runner().run(mode, () -> attempt(parameters, mode)));
     }
 
+    boolean canLockAsFetched() {
+        return context.state().isInBlock()
+                && lastPlan() instanceof RowPlan rows
+                && rows.canLockAsFetched();
+    }
+
+    /// Only if it [#canLockAsFetched].
+    StatementResult runAsCursor(@Nullable Object[] parameters, int firstRows) {
+        requireAllowed();
+        return hasRun(
+                session.runner()
+                        .run(
+                                mode(false),
+                                () ->
+                                        ((RowPlan) currentPlan())
+                                                .runAsCursor(parameters, firstRows)));
+    }
+
     ShortRun beginOnLoop(@Nullable Object[] parameters, boolean last) {
         requireAllowed();
         return new ShortRun(session, this, parameters, mode(last));

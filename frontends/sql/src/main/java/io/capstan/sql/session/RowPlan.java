@@ -162,17 +162,26 @@ final class RowPlan implements Plan {
         return query(plan, plan.openFirst((int) maxRows, execution), execution, maxRows);
     }
 
-    /// Where it can, the result locks a row only when that is fetched.
-    StatementResult runAsCursor(@Nullable Object[] parameters) {
-        if (!bound.locksRows() || callsRoutines() || !(body instanceof Reading(QueryPlan plan)))
-            return run(start(parameters), SOME_ROWS);
+    /// Whether [#runAsCursor] may lock fewer rows than [#run].
+    boolean canLockAsFetched() {
+        return bound.locksRows()
+                && !bound.modifies()
+                && !callsRoutines()
+                && body instanceof Reading(QueryPlan plan)
+                && LockedRows.areSeveral(plan);
+    }
+
+    /// Where it can, the result locks a row after the `firstRows` only when that is fetched.
+    StatementResult runAsCursor(@Nullable Object[] parameters, int firstRows) {
+        if (!canLockAsFetched()) return run(start(parameters), SOME_ROWS);
+        QueryPlan plan = ((Reading) body).plan();
         Execution execution = start(parameters);
         StatementResult result =
                 LockedRows.of(plan)
-                        .lockAsFetched(plan, execution, context.transaction())
+                        .lockAsFetched(plan, execution, context.transaction(), firstRows)
                         .orElse(null);
         if (result == null) return run(execution);
-        context.transaction().verifyCatalog();
+        if (result.isComputing()) prepareToStream(result, false);
         context.state().cursors().setRunning(result);
         return result;
     }

@@ -28,6 +28,7 @@ final class StatementPortal implements Portal {
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
     private boolean begun;
+    private int firstRows;
 
     /// When it began, by a clock that stands still while the session waits for its client.
     private long startMicros;
@@ -63,8 +64,17 @@ final class StatementPortal implements Portal {
     }
 
     @Override
+    public void expectRows(int count) {
+        if (result != null) result.lockedRows().expect(count);
+        else if (statement.canLockAsFetched()) firstRows = count;
+    }
+
+    @Override
     public void offer(Consumer<Offer> then) {
-        if (begun || (offers.isPossible() && parameterBytes <= MAX_SHORT_PARAMETER_BYTES))
+        if (begun
+                || (offers.isPossible()
+                        && firstRows == 0
+                        && parameterBytes <= MAX_SHORT_PARAMETER_BYTES))
             offers.run(this::passOnLoop, then);
         else then.accept(Offer.DECLINED);
     }
@@ -125,10 +135,9 @@ final class StatementPortal implements Portal {
         context.activity().begin(query);
         if (result == null) {
             begin();
-            result =
-                    shortRun == null
-                            ? statement.run(parameters, lastBeforeSync)
-                            : statement.hasRun(shortRun.finishOnThread());
+            if (shortRun != null) result = statement.hasRun(shortRun.finishOnThread());
+            else if (firstRows > 0) result = statement.runAsCursor(parameters, firstRows);
+            else result = statement.run(parameters, lastBeforeSync);
         } else {
             context.state().requireNotFailed();
             context.deadline().resume();

@@ -60,12 +60,16 @@ final class StatementResult {
         return result;
     }
 
-    /// For rows that are found already and take `bytes`. They are never computed ahead.
-    static StatementResult lockingAsFetched(RowCursor rows, LockedRows locked, long bytes) {
+    /// For rows that are found already and take `bytes`. Only the `firstRows` are computed ahead.
+    static StatementResult lockingAsFetched(
+            RowCursor rows, LockedRows locked, long bytes, int firstRows) {
         var result = new StatementResult("SELECT", true, rows);
         result.locksAsFetched = true;
         result.lockedRows = locked;
         result.bufferedBytes = bytes;
+        while (result.isComputing() && result.rowCount < firstRows) {
+            var _ = result.bufferOne();
+        }
         return result;
     }
 

@@ -179,6 +179,7 @@ final class TransactionState {
                         mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
                                 ? null
                                 : settings.parsed().level());
+        if (mode == StatementRunner.Mode.ONE_OF_SEVERAL) started.protectTables();
         noteDump(started);
         return started;
     }

@@ -5,12 +5,22 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ScanSource;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One keyspace as a statement uses it, inside or outside a transaction.
 public interface RowStore extends WriteTarget, ScanSource {
     List<@Nullable Bytes> getAll(List<Bytes> keys);
+
+    /// Which of these unique keys count as duplicates without being locked. It waits for those who
+    /// are removing one.
+    default BitSet areTaken(List<Bytes> keys) {
+        var taken = new BitSet();
+        List<@Nullable Bytes> values = getAll(keys);
+        for (int i = 0; i < keys.size(); i++) taken.set(i, values.get(i) != null);
+        return taken;
+    }
 
     /// A scan whose result must still be the same at the commit.
     KvPage scanVerified(KvScan scan);

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -64,11 +65,13 @@ public final class SqlTransaction {
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
     private final Set<Integer> usedTableOids = new LinkedHashSet<>();
     private final CatalogLock catalogLock;
+    private final OpenRemovals removals;
     private SqlCatalog committed;
     private @Nullable SqlCatalog edited;
     private @Nullable SchemaChange schemaChange;
     private boolean needsNoCatalogRead;
     private boolean inBlock;
+    private boolean protectsTables;
     private boolean loadsInStatement;
     private boolean loadsIntoEarlierStorage;
     private boolean optimistic;
@@ -97,6 +100,7 @@ public final class SqlTransaction {
         this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
+        this.removals = new OpenRemovals(database, store);
         this.catalogLock = new CatalogLock(database, store);
         this.dependencies = new TableDependencies(database, checks, tableLocks);
         this.reads = new StatementReads(database.waitLimit());
@@ -173,6 +177,7 @@ public final class SqlTransaction {
     /// Starts a statement, and returns the state before it.
     public Savepoint beginStatement(boolean insideBlock) {
         inBlock = insideBlock;
+        protectsTables |= insideBlock;
         checks.tolerate(null);
         loadsInStatement = false;
         loadsIntoEarlierStorage = false;
@@ -258,7 +263,18 @@ public final class SqlTransaction {
         return true;
     }
 
-    /// The state before such a statement.
+    /// Runs a step of an earlier query, which has verified its tables and could not start again.
+    public boolean continueQuery(BooleanSupplier step) {
+        boolean wasVerified = checks.wasVerifiedInStatement();
+        checks.resumeStatement(true);
+        try {
+            return step.getAsBoolean();
+        } finally {
+            checks.resumeStatement(wasVerified);
+        }
+    }
+
+    /// The state before a statement inside a routine.
     public Savepoint stateNow() {
         return new Savepoint(this);
     }
@@ -407,6 +423,21 @@ public final class SqlTransaction {
         return load;
     }
 
+    /// For a transaction that cannot be repeated: makes schema changes wait for its writes, as for
+    /// those of a block.
+    public void protectTables() {
+        protectsTables = true;
+    }
+
+    /// Empty where nobody needs to hear of removals, or the store cannot release single locks.
+    Optional<OpenRemovals> openRemovals(TableDefinition table, boolean toAnnounce) {
+        return (toAnnounce ? protectsTables : isolation == Isolation.READ_COMMITTED)
+                        && TableVersionRow.existsFor(table)
+                        && database.allowsParallelSchemaChanges()
+                ? Optional.of(removals)
+                : Optional.empty();
+    }
+
     /// For a write: lets the commit fail if the table has changed or is fenced by then.
     public void dependOn(TableDefinition table) {
         dependencies.noteWrite(table);
@@ -422,7 +453,7 @@ public final class SqlTransaction {
         boolean mayWaitForChange = catalogLock.isShared() && tableLocks.mode(stored.oid()) == null;
         dependencies.add(stored);
         if (mayWaitForChange) requireNoConflictingChange();
-        if (!inBlock || !dependencies.protect(stored, store)) return;
+        if (!protectsTables || !dependencies.protect(stored, store)) return;
         // The statement must see what the holder has committed.
         if (canRestartStatement() && tableLocks.mayRepeatStatement())
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
@@ -703,7 +734,7 @@ public final class SqlTransaction {
     public void commit(Supplier<CommitProtocol> protocol) {
         store.freshness().pause();
         if (writesOrLocks()) store.useCommitProtocol(protocol.get());
-        if (inBlock && isolation == Isolation.READ_COMMITTED)
+        if (protectsTables && isolation == Isolation.READ_COMMITTED)
             dependencies.passSharedFences(committed, store);
         dependencies.completeTableLocks(committed);
         if (schemaChange == null) {

@@ -17,9 +17,9 @@ import java.util.function.IntFunction;
 /// The table locks that a transaction needs for the tables whose rows it writes or locks.
 ///
 /// Its commit [verifies their versions][SchemaChecks], so locks only save it from failing there. A
-/// single statement takes none, since it can be repeated, and a block shares those of its node. It
-/// takes its own to wait for a holder, to pass a [fence][Fences] of its session, or because it
-/// changes the schema.
+/// single statement takes none, since it can be repeated, and any other transaction shares those of
+/// its node. It takes its own to wait for a holder, to pass a [fence][Fences] of its session, or
+/// because it changes the schema.
 final class TableDependencies {
     private final Database database;
     private final SchemaChecks checks;

@@ -11,7 +11,9 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.Suspension;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,6 +161,31 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     @Override
     public void lockForRemoval(List<Bytes> keys) {
         var _ = acquire(keys, RowLock.FOR_DELETE);
+    }
+
+    @Override
+    public void announceRemoval(List<Bytes> keys) {
+        transaction
+                .openRemovals(table, true)
+                .ifPresent(removals -> {
+                    var _ =
+                            acquire(
+                                    removals.announce(keys),
+                                    new RowLock(false, RowLock.WaitPolicy.WAIT));
+                });
+    }
+
+    @Override
+    public BitSet areTaken(List<Bytes> keys) {
+        BitSet taken = RowStore.super.areTaken(keys);
+        OpenRemovals removals =
+                taken.isEmpty() ? null : transaction.openRemovals(table, false).orElse(null);
+        if (removals == null) return taken;
+        Iterator<@Nullable Bytes> values =
+                removals.valuesAfterwards(keyspace(), taken.stream().mapToObj(keys::get).toList())
+                        .iterator();
+        for (int position : taken.stream().toArray()) taken.set(position, values.next() != null);
+        return taken;
     }
 
     @Override

@@ -14,6 +14,9 @@ public interface WriteTarget {
     /// Waits for those who hold these locked rows FOR KEY SHARE.
     default void lockForRemoval(List<Bytes> keys) {}
 
+    /// Tells [RowStore#areTaken] in other transactions that these locked unique keys become free.
+    default void announceRemoval(List<Bytes> keys) {}
+
     /// Fails with a conflict if another has changed this locked row after all.
     default void confirmLock(Bytes key) {}
 

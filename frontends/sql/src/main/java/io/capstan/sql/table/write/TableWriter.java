@@ -102,6 +102,7 @@ public sealed class TableWriter permits TreeWriter {
         }
         buffer.lockForRemoval(vacatedKeys(keyed));
         buffer.lock(uniqueKeys);
+        buffer.announceRemoval(freedKeys(keyed));
         int addedRows = 0;
         for (KeyedChange change : keyed) {
             if (change.before() != null)
@@ -115,6 +116,16 @@ public sealed class TableWriter permits TreeWriter {
             if (change.before() != null && change.movedAs() != null)
                 buffer.recordMove(stored.keyOf(change.before()));
         statistics.rowsChanged(table.definition(), changes.size(), addedRows);
+    }
+
+    /// The unique keys that an INSERT could take afterwards.
+    private List<Bytes> freedKeys(List<KeyedChange> changes) {
+        List<Bytes> keys = stored.hasRowId() ? new ArrayList<>(0) : vacatedKeys(changes);
+        for (KeyedChange change : changes)
+            if (change.before() != null)
+                for (BoundIndex.Entry entry : change.before().entriesNotIn(change.after()))
+                    if (entry.needsCheck()) keys.add(entry.key());
+        return keys;
     }
 
     private static List<Bytes> vacatedKeys(List<KeyedChange> changes) {
@@ -182,7 +193,7 @@ public sealed class TableWriter permits TreeWriter {
     /// ON CONFLICT must not move a row to another partition.
     public void requireInPlace(@Nullable Object[] before, @Nullable Object[] after) {}
 
-    /// Validates new rows, and leaves out those that have a duplicate in the snapshot. It takes no
+    /// Validates new rows, and leaves out those that have a duplicate in the snapshot. It keeps no
     /// locks, so transactions that skip the same row do not wait for each other.
     public List<@Nullable Object[]> withoutVisibleDuplicates(
             List<@Nullable Object[]> rows, List<IndexDefinition> indexes, RowStore snapshot) {
@@ -203,10 +214,7 @@ public sealed class TableWriter permits TreeWriter {
             }
         }
         var duplicates = new BitSet();
-        List<@Nullable Bytes> found = snapshot.getAll(keys);
-        for (int i = 0; i < keys.size(); i++) {
-            if (found.get(i) != null) duplicates.set(rowOfKey.get(i));
-        }
+        snapshot.areTaken(keys).stream().forEach(i -> duplicates.set(rowOfKey.get(i)));
         List<@Nullable Object[]> remaining = new ArrayList<>();
         for (int i = duplicates.nextClearBit(0);
                 i < rows.size();

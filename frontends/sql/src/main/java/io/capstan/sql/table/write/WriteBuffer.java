@@ -111,6 +111,10 @@ final class WriteBuffer {
         if (!keys.isEmpty()) target.lockForRemoval(keys);
     }
 
+    void announceRemoval(List<Bytes> keys) {
+        if (!keys.isEmpty()) target.announceRemoval(keys);
+    }
+
     void confirmLock(Bytes key) {
         target.confirmLock(key);
     }
