@@ -56,11 +56,16 @@ public final class DdlStatements {
         boolean admitsOthers =
                 admitsOthers(statement)
                         && isTransactional(statement, transaction.database().store().protocols());
-        return transaction.runSchemaStatement(
-                admitsOthers,
-                () ->
-                        new TemporaryEdits(statement, context, access, notices)
-                                .run(edit -> transaction.runEdits(() -> apply(statement, edit))));
+        return transaction
+                .schema()
+                .runSchemaStatement(
+                        admitsOthers,
+                        () ->
+                                new TemporaryEdits(statement, context, access, notices)
+                                        .run(edit ->
+                                                transaction
+                                                        .schema()
+                                                        .runEdits(() -> apply(statement, edit))));
     }
 
     /// The others can reach any number of tables, so a queue spares them deadlocks.

@@ -76,14 +76,22 @@ public final class OnlineSteps {
     <T> T edit(Function<SchemaEdit, T> change) {
         SqlTransaction transaction = session.context().transaction();
         SchemaEdit edit =
-                transaction.runSchemaStatement(
-                        true,
-                        () -> new SchemaEdit(session.context(), session.access(), session::notice));
-        return transaction.runEdits(() -> {
-            T result = change.apply(edit);
-            new StorageUpdate(edit).run();
-            new Comments(edit).removeOrphans();
-            return result;
-        });
+                transaction
+                        .schema()
+                        .runSchemaStatement(
+                                true,
+                                () ->
+                                        new SchemaEdit(
+                                                session.context(),
+                                                session.access(),
+                                                session::notice));
+        return transaction
+                .schema()
+                .runEdits(() -> {
+                    T result = change.apply(edit);
+                    new StorageUpdate(edit).run();
+                    new Comments(edit).removeOrphans();
+                    return result;
+                });
     }
 }

@@ -1,7 +1,6 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
@@ -14,14 +13,10 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,8 +43,8 @@ public final class SqlTransaction {
             temporary = transaction.database.temporary().savepoint();
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
-            base = transaction.committed;
-            edited = transaction.edited;
+            base = transaction.schema.committed();
+            edited = transaction.schema.edited();
             hadTableLocks = !transaction.tableLocks.isEmpty();
         }
     }
@@ -63,29 +58,16 @@ public final class SqlTransaction {
     private final TableLocks tableLocks;
     private final TableDependencies dependencies;
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
-    private final Set<Integer> usedTableOids = new LinkedHashSet<>();
-    private final CatalogLock catalogLock;
     private final OpenRemovals removals;
-    private SqlCatalog committed;
-    private @Nullable SqlCatalog edited;
-    private @Nullable SchemaChange schemaChange;
+    private final TransactionCatalog schema;
+    private final SkippedLocks skipped = new SkippedLocks();
     private boolean needsNoCatalogRead;
     private boolean inBlock;
     private boolean protectsTables;
-    private boolean loadsInStatement;
-    private boolean loadsIntoEarlierStorage;
-    private boolean optimistic;
-    private boolean hasSkippedLock;
-    private boolean hasUnlockedRow;
     private boolean hasFixedSnapshot;
     private boolean readsThePast;
     private boolean isDump;
     private int heldSnapshots;
-    private boolean statementAdmitsOthers;
-    private boolean hasUnlockedEdits;
-
-    /// The catalog with which the running schema statement has begun; null if none runs.
-    private @Nullable SqlCatalog editBase;
 
     public SqlTransaction(
             Database database,
@@ -96,26 +78,29 @@ public final class SqlTransaction {
         this.database = database;
         this.isolation = isolation;
         this.level = level;
-        this.committed = database.cachedCatalog();
+
         this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
         this.removals = new OpenRemovals(database, store);
-        this.catalogLock = new CatalogLock(database, store);
+
         this.dependencies = new TableDependencies(database, checks, tableLocks);
+        this.schema =
+                new TransactionCatalog(
+                        database, store, isolation, checks, tableLocks, dependencies);
         this.reads = new StatementReads(database.waitLimit());
         store.freshness().cover(this::readableKeyspaces);
     }
 
     /// Those in which its snapshots are fresh.
     public List<String> readableKeyspaces() {
-        return database.readable.with(permanentCatalog());
+        return database.readable.with(schema.permanentCatalog());
     }
 
     /// Whether the present statement would start again after a stale snapshot. Schema changes do
     /// not, because they load rows outside the transaction.
     public void allowRestart(boolean isAllowed) {
-        store.freshness().allowRestart(isAllowed && schemaChange == null);
+        store.freshness().allowRestart(isAllowed && !schema.isChanging());
     }
 
     /// A read-only transaction that sees the catalog and the rows of an earlier time.
@@ -144,7 +129,7 @@ public final class SqlTransaction {
         var past = new SqlTransaction(database, tableLocks, Isolation.SNAPSHOT, true, null);
         try {
             choice.accept(past.store);
-            past.committed = database.readCatalog(past.store);
+            past.schema.readFromSnapshot();
             past.readsThePast = true;
             return past;
         } catch (RuntimeException failure) {
@@ -161,17 +146,21 @@ public final class SqlTransaction {
         return database;
     }
 
+    public TransactionCatalog schema() {
+        return schema;
+    }
+
+    SkippedLocks skippedLocks() {
+        return skipped;
+    }
+
     public long heapBytes() {
         return store.heapBytes();
     }
 
     /// The catalog, with the transaction's own changes.
     public SqlCatalog catalog() {
-        return database.temporary().over(permanentCatalog());
-    }
-
-    private SqlCatalog permanentCatalog() {
-        return edited == null ? committed : edited;
+        return schema.catalog();
     }
 
     /// Starts a statement, and returns the state before it.
@@ -179,11 +168,8 @@ public final class SqlTransaction {
         inBlock = insideBlock;
         protectsTables |= insideBlock;
         checks.tolerate(null);
-        loadsInStatement = false;
-        loadsIntoEarlierStorage = false;
-        optimistic = false;
-        hasSkippedLock = false;
-        hasUnlockedRow = false;
+        schema.beginStatement();
+        skipped.beginStatement();
         hasFixedSnapshot = isolation == Isolation.SNAPSHOT && dependencies.holdsRowLocks();
         reads.clear();
         needsNoCatalogRead = false;
@@ -191,7 +177,7 @@ public final class SqlTransaction {
         quorumRows.clear();
         store.beginStatement();
         allowRestart(true);
-        followOtherSchemaChanges();
+        schema.followOtherSchemaChanges(heldSnapshots > 0);
         return new Savepoint(this);
     }
 
@@ -201,33 +187,7 @@ public final class SqlTransaction {
         needsNoCatalogRead = false;
         checks.beginNestedStatement();
         store.beginStatement();
-        followOtherSchemaChanges();
-    }
-
-    /// It is done before a statement, because one that loads rows could not start again.
-    private void followOtherSchemaChanges() {
-        if (schemaChange == null || !catalogLock.isShared()) return;
-        if (heldSnapshots > 0)
-            tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
-        else if (editBase == null)
-            adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
-        checks.catalogLocked();
-    }
-
-    /// After a lock that may have waited for another schema change: starts the statement again if
-    /// that has changed what this one relies on.
-    private void requireNoConflictingChange() {
-        if (!catalogLock.isShared()) return;
-        catalogLock.keepPrivileges(tableLocks);
-        SqlCatalog newest = database.computeSeparately(database::readCatalog);
-        if (newest.version() == committed.version()) return;
-        if (tableLocks.lockedOids().stream()
-                        .allMatch(oid -> newest.entry(oid).equals(committed.entry(oid)))
-                && !new CatalogEdits(committed, permanentCatalog())
-                        .conflictsWith(new CatalogEdits(committed, newest))) return;
-        throw loadsIntoEarlierStorage
-                ? SchemaChange.conflict()
-                : new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+        schema.followOtherSchemaChanges(heldSnapshots > 0);
     }
 
     /// Keeps the snapshot of a statement that goes on reading after such a statement. Returns what
@@ -254,13 +214,7 @@ public final class SqlTransaction {
         rollbackTo(beforeStatement);
         store.beginStatement();
         store.freshness().pause();
-        return tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
-    }
-
-    private boolean tolerate(@Nullable Bytes version) {
-        if (Database.version(version) <= checks.expectedVersion(committed)) return false;
-        checks.tolerate(database.readCatalog(store, version));
-        return true;
+        return schema.tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
     }
 
     /// Runs a step of an earlier query, which has verified its tables and could not start again.
@@ -305,25 +259,13 @@ public final class SqlTransaction {
     /// For the only statement of a transaction: lets it read the rows that it would lock for
     /// writing. The commit verifies those that it then writes, and waits for their holders.
     public void beOptimistic() {
-        optimistic = isolation == Isolation.READ_COMMITTED;
+        if (isolation == Isolation.READ_COMMITTED) skipped.beOptimistic();
     }
 
     /// From here on the statement takes its locks and makes its checks. Returns false if it has
     /// skipped a lock, and so must start again.
     public boolean stopBeingOptimistic() {
-        optimistic = false;
-        return !hasSkippedLock;
-    }
-
-    boolean skipsLock() {
-        hasSkippedLock |= optimistic;
-        return optimistic;
-    }
-
-    /// Notes the values of the keys whose locks it has skipped, and returns them.
-    List<@Nullable Bytes> readUnlocked(List<@Nullable Bytes> values) {
-        for (Bytes value : values) hasUnlockedRow |= value != null;
-        return values;
+        return skipped.stopBeingOptimistic();
     }
 
     /// Under REPEATABLE READ, a later snapshot looks like a later start only until others can have
@@ -332,55 +274,28 @@ public final class SqlTransaction {
         return hasFixedSnapshot;
     }
 
-    boolean hasUnlockedRow() {
-        return optimistic && hasUnlockedRow;
-    }
-
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
-        return schemaChange == null && !(level instanceof Consistency.Eventual);
+        return !schema.isChanging() && !(level instanceof Consistency.Eventual);
     }
 
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
     /// the table, that keeps its writers out, and may move the snapshot.
     public void useRows(TableDefinition table) {
         Keyspace keyspace = table.storage().keyspace();
-        if (usedTableOids.add(table.oid())
+        if (!schema.hasUsed(table)
                 && keyspace.transactional()
                 && !table.storage().isTemporary()
                 && !KeyspaceNames.belongsToSql(keyspace.name()))
             database.readable.add(keyspace.name());
-        if (schemaChange != null) schemaChange.excludeWritersIfChanged(table.oid(), catalog());
+        schema.useRows(table);
     }
 
     /// For a schema statement: locks what it has changed, and keeps out the writers where the rows
     /// were used earlier. In a block that includes dropped and truncated tables, where a write
     /// would vanish.
     public void lockChangedTables() {
-        if (database.temporary().areBeingEdited()) return;
-        SchemaChange change = Objects.requireNonNull(schemaChange);
-        lockEdits();
-        for (TableDefinition table : committed.tables()) {
-            if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
-                change.excludeWritersIfChanged(table.oid(), catalog());
-        }
-    }
-
-    private void lockEdits() {
-        Objects.requireNonNull(schemaChange).lockChanged(catalog());
-        if (!catalogLock.isShared()) return;
-        catalogLock.lock(
-                new CatalogEdits(
-                                Objects.requireNonNullElse(editBase, committed), permanentCatalog())
-                        .claims(),
-                committed);
-        hasUnlockedEdits = false;
-        requireNoConflictingChange();
-    }
-
-    private boolean discardsRowsOf(TableDefinition table) {
-        return !(catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now
-                && now.storage().id() == table.storage().id());
+        schema.lockChangedTables(inBlock);
     }
 
     public RowStore rows(TableDefinition table) {
@@ -388,7 +303,7 @@ public final class SqlTransaction {
         useRows(table);
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
-        checks.requireTolerable(table, committed);
+        checks.requireTolerable(table, schema.committed());
         if (keyspace.transactional()) return new TransactionalRows(this, table);
         if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
@@ -400,27 +315,17 @@ public final class SqlTransaction {
 
     /// Where to write to this storage of the table within the transaction.
     public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds) {
-        if (schemaChange != null) schemaChange.forbidLoading(storageIds);
-        if (schemaChange != null && schemaChange.movesRowsOf(table)) {
-            schemaChange.recordAsGarbage(storageIds);
-            return new UnpublishedRows(database.store(), table.storage().keyspace().name());
-        }
+        WriteTarget unpublished = schema.prepareWrite(table, storageIds);
+        if (unpublished != null) return unpublished;
         return rows(table);
     }
 
     /// A way past the transaction's buffer, if nobody else can see this storage of the table and no
     /// savepoint can undo the write.
     public Optional<BulkLoad> load(TableDefinition table, List<Integer> storageIds) {
-        if (schemaChange == null) return Optional.empty();
+        if (!schema.isChanging()) return Optional.empty();
         useRows(table);
-        Optional<BulkLoad> load = schemaChange.load(table.storage().keyspace(), storageIds);
-        loadsInStatement |= load.isPresent();
-        loadsIntoEarlierStorage |=
-                load.isPresent()
-                        && (editBase == null
-                                || !Collections.disjoint(
-                                        SchemaChange.storageOf(editBase).keySet(), storageIds));
-        return load;
+        return schema.load(table, storageIds);
     }
 
     /// For a transaction that cannot be repeated: makes schema changes wait for its writes, as for
@@ -448,11 +353,9 @@ public final class SqlTransaction {
     public void dependOnLocks(TableDefinition table) {
         if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         if (!TableVersionRow.existsFor(table)
-                || !(committed.entry(table.oid()).orElse(null) instanceof TableDefinition stored))
-            return;
-        boolean mayWaitForChange = catalogLock.isShared() && tableLocks.mode(stored.oid()) == null;
-        dependencies.add(stored);
-        if (mayWaitForChange) requireNoConflictingChange();
+                || !(schema.committed().entry(table.oid()).orElse(null)
+                        instanceof TableDefinition stored)) return;
+        schema.dependOn(stored);
         if (!protectsTables || !dependencies.protect(stored, store)) return;
         // The statement must see what the holder has committed.
         if (canRestartStatement() && tableLocks.mayRepeatStatement())
@@ -464,26 +367,26 @@ public final class SqlTransaction {
     public void lockExplicitly(
             List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
         dependencies.lockExplicitly(relations, mode, waits);
-        catalogLock.keepPrivileges(tableLocks);
+        schema.keepPrivileges();
         store.beginStatement();
         checks.beginStatement();
         verifyCatalog();
         for (RelationDefinition relation : relations) {
-            if (committed.entry(relation.oid()).orElse(null) instanceof RelationDefinition stored)
-                tableLocks.enforce(stored, mode);
+            if (schema.committed().entry(relation.oid()).orElse(null)
+                    instanceof RelationDefinition stored) tableLocks.enforce(stored, mode);
         }
     }
 
     /// Runs a read that also verifies the catalog and new dependencies.
     <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
-        return checks.verifyWith(committed, inBlock, read);
+        return checks.verifyWith(schema.committed(), inBlock, read);
     }
 
     /// The store has the rows that it has locked, so reading them needs no more checks than
     /// locking.
     List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys) {
         String keyspace = table.storage().keyspace().name();
-        if (!checks.trustsRows(table, keys, committed))
+        if (!checks.trustsRows(table, keys, schema.committed()))
             return read(reader -> reader.getAll(keyspace, keys));
         needsNoCatalogRead = true;
         return store.getAll(keyspace, keys);
@@ -501,7 +404,7 @@ public final class SqlTransaction {
 
     <T extends @Nullable Object> T lock(TableDefinition table, Function<KvTransaction, T> lock) {
         T result =
-                checks.isTrusted(TableVersionRow.of(table), committed)
+                checks.isTrusted(TableVersionRow.of(table), schema.committed())
                         ? lock.apply(store)
                         : read(lock);
         dependencies.noteRowLock();
@@ -513,7 +416,8 @@ public final class SqlTransaction {
     /// verified. While it waits, a restore or a migration can commit, and the cleaner can remove
     /// the old rows.
     public void requireLockedTablesUnchanged() {
-        if (isolation != Isolation.READ_COMMITTED || schemaChange != null || optimistic) return;
+        if (isolation != Isolation.READ_COMMITTED || schema.isChanging() || skipped.isOptimistic())
+            return;
         dependencies.requireUnchanged();
     }
 
@@ -524,20 +428,13 @@ public final class SqlTransaction {
         if (!table.storage().isTemporary()) store.confirmLocks(table.storage().keyspace().name());
     }
 
-    /// The commit will verify that there is no row at or just after this key, so a load must not
-    /// put one there from outside the transaction.
-    void relyOnAbsence(Bytes key) {
-        if (schemaChange != null && key.length() >= StorageKeys.PREFIX_BYTES)
-            schemaChange.forbidLoading(List.of(key.intAt(0)));
-    }
-
     /// Whether a statement would get a newer snapshot by starting again, and can undo its writes.
     public boolean canRestartStatement() {
-        return isolation == Isolation.READ_COMMITTED && !loadsInStatement;
+        return isolation == Isolation.READ_COMMITTED && !schema.loadsInStatement();
     }
 
     public boolean writesOrLocks() {
-        return dependencies.holdsRowLocks() || schemaChange != null || !checks.written().isEmpty();
+        return dependencies.holdsRowLocks() || schema.isChanging() || !checks.written().isEmpty();
     }
 
     /// See [KeyMoves#watch]. Above READ COMMITTED the lock of a moved row fails by itself.
@@ -557,7 +454,7 @@ public final class SqlTransaction {
 
     /// Takes back the locks that a statement has just got on rows that it does not use.
     void undoLocks(String keyspace, List<Bytes> keys) {
-        if (optimistic || keys.isEmpty()) return;
+        if (skipped.isOptimistic() || keys.isEmpty()) return;
         store.locks()
                 .undo(
                         keyspace,
@@ -588,7 +485,8 @@ public final class SqlTransaction {
     /// For a statement that may have written without a read. It follows a change of its table now,
     /// where the commit could only fail; and the commit then needs no read of its own.
     public void verifyWrittenTables(boolean hasWritten) {
-        if (optimistic && hasWritten && checks.leaveToCommit(committed)) return;
+        if (skipped.isOptimistic() && hasWritten && checks.leaveToCommit(schema.committed()))
+            return;
         if (isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
             verifyCatalog();
         else verifyCatalogOnce();
@@ -603,7 +501,7 @@ public final class SqlTransaction {
                                 database.keyspace(),
                                 StorageKeys.CATALOG_VERSION,
                                 Consistency.EVENTUAL);
-        if (Database.version(version) > committed.version()) verifyCatalog();
+        if (Database.version(version) > schema.committed().version()) verifyCatalog();
         needsNoCatalogRead = true;
     }
 
@@ -616,95 +514,31 @@ public final class SqlTransaction {
         rollbackTo(beforeStatement);
         store.beginStatement();
         store.freshness().pause();
-        if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
-        if (!guessed) dependencies.awaitFences(suspects, committed);
-    }
-
-    /// Switches to the catalog of this version. Returns whether it is another one.
-    private boolean adopt(@Nullable Bytes versionRow) {
-        if (Database.version(versionRow) == committed.version()) return false;
-        SqlCatalog found = database.readCatalog(store, versionRow);
-        if (!checks.written().stream().allMatch(row -> row.isCurrentIn(found)))
-            throw SchemaChange.conflict();
-        if (schemaChange != null) {
-            // A running schema statement would take the others' changes for its own.
-            if (editBase != null || !catalogLock.mayMerge(committed, found))
-                throw SchemaChange.conflict();
-            if (edited != null) edited = new CatalogEdits(committed, edited).applyTo(found);
-            schemaChange.rebase(found);
-        }
-        committed = found;
-        return true;
-    }
-
-    /// Runs a schema statement. If the first one `admitsOthers`, the transaction shares the
-    /// [gate][CatalogLock].
-    public <T> T runSchemaStatement(boolean admitsOthers, Supplier<T> statement) {
-        boolean outer = statementAdmitsOthers;
-        statementAdmitsOthers = admitsOthers;
-        try {
-            return statement.get();
-        } finally {
-            statementAdmitsOthers = outer;
-        }
-    }
-
-    /// Runs its part after [#lockCatalog], in which only its own edits change the catalog.
-    public <T> T runEdits(Supplier<T> edits) {
-        SqlCatalog outer = editBase;
-        if (outer == null) editBase = permanentCatalog();
-        try {
-            T result = edits.get();
-            if (hasUnlockedEdits
-                    && catalogLock.isShared()
-                    && !database.temporary().areBeingEdited()) lockEdits();
-            return result;
-        } finally {
-            editBase = outer;
-        }
+        if (schema.adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
+        if (!guessed) dependencies.awaitFences(suspects, schema.committed());
     }
 
     /// Waits for the schema changes that cannot run beside this one, and switches to the newest
     /// catalog.
     public SchemaChange lockCatalog() {
         allowRestart(false);
-        adopt(catalogLock.acquire(statementAdmitsOthers && isolation == Isolation.READ_COMMITTED));
-        if (schemaChange == null) {
-            database.beginSchemaChange(committed);
-            schemaChange =
-                    new SchemaChange(
-                            database,
-                            store,
-                            committed,
-                            isolation,
-                            tableLocks,
-                            this::requireNoConflictingChange);
-            dependencies.beginSchemaChange(committed);
-            catalogLock.keepPrivileges(tableLocks);
-        }
-        checks.catalogLocked();
-        return schemaChange;
+        return schema.lockCatalog();
     }
 
     /// For a statement that changes only temporary objects, and so needs no lock.
     public SchemaChange changeTemporaryObjects() {
         verifyCatalog();
-        return new SchemaChange(database, store, committed, isolation, tableLocks, () -> {});
+        return new SchemaChange(
+                database, store, schema.committed(), isolation, tableLocks, () -> {});
     }
 
     public void editCatalog(SqlCatalog changed) {
-        if (database.temporary().areBeingEdited()) {
-            var _ = database.temporary().takeFrom(changed, permanentCatalog());
-            return;
-        }
-        Invariant.check(schemaChange != null, "the catalog is edited without its lock");
-        edited = database.temporary().takeFrom(changed, null);
-        hasUnlockedEdits = true;
+        schema.editCatalog(changed);
     }
 
     /// Sets a savepoint for the user.
     public Savepoint savepoint() {
-        if (schemaChange != null) schemaChange.forbidAllLoading();
+        schema.forbidAllLoading();
         var savepoint = new Savepoint(this);
         savepoint.rowLocks = store.locks().mark();
         return savepoint;
@@ -712,10 +546,7 @@ public final class SqlTransaction {
 
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
-        edited =
-                savepoint.edited == null || savepoint.base.version() == committed.version()
-                        ? savepoint.edited
-                        : new CatalogEdits(savepoint.base, savepoint.edited).applyTo(committed);
+        schema.rollbackTo(savepoint.base, savepoint.edited);
         database.temporary().rollbackTo(savepoint.temporary);
         checks.keepFirstWritten(savepoint.dependencies);
     }
@@ -724,9 +555,9 @@ public final class SqlTransaction {
     /// some are older than the savepoint or still needed.
     public void rollbackToNamed(Savepoint savepoint) {
         rollbackTo(savepoint);
-        if (schemaChange == null) store.locks().undoSince(savepoint.rowLocks);
+        if (!schema.isChanging()) store.locks().undoSince(savepoint.rowLocks);
         dependencies.releaseUnneeded();
-        if (!savepoint.hadTableLocks && schemaChange == null && !dependencies.needTableLocks())
+        if (!savepoint.hadTableLocks && !schema.isChanging() && !dependencies.needTableLocks())
             tableLocks.releaseAll();
     }
 
@@ -735,26 +566,15 @@ public final class SqlTransaction {
         store.freshness().pause();
         if (writesOrLocks()) store.useCommitProtocol(protocol.get());
         if (protectsTables && isolation == Isolation.READ_COMMITTED)
-            dependencies.passSharedFences(committed, store);
-        dependencies.completeTableLocks(committed);
-        if (schemaChange == null) {
+            dependencies.passSharedFences(schema.committed(), store);
+        dependencies.completeTableLocks(schema.committed());
+        if (!schema.isChanging()) {
             commitRows();
             tableLocks.ended(store);
-            database.temporary().commit(committed);
+            database.temporary().commit(schema.committed());
             return;
         }
-        SchemaChange change = schemaChange;
-        adopt(catalogLock.acquireVersion());
-        checks.catalogLocked();
-        change.lockChanged(catalog());
-        dependencies.requireVersions(store);
-        tableLocks.fences().endWithCommit(store);
-        SqlCatalog published = change.publish(permanentCatalog());
-        catalogLock.recordCommit(committed, published);
-        store.commit();
-        tableLocks.ended(store);
-        database.endSchemaChange(published);
-        database.temporary().commit(published);
+        schema.commit();
     }
 
     private void commitRows() {
@@ -764,7 +584,7 @@ public final class SqlTransaction {
             store.commit();
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
-            dependencies.prepareRetry(expected, committed, inBlock);
+            dependencies.prepareRetry(expected, schema.committed(), inBlock);
             throw SchemaChange.conflict();
         }
     }

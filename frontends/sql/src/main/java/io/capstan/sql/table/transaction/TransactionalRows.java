@@ -46,7 +46,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public KvPage scanVerified(KvScan scan) {
-        transaction.relyOnAbsence(scan.from());
+        transaction.schema().relyOnAbsence(scan.from());
         return transaction.read(store -> store.scanVerified(scan));
     }
 
@@ -75,7 +75,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     private List<@Nullable Bytes> lockNewest(List<Bytes> keys, RowLock lock) {
         List<@Nullable Bytes> values = acquire(keys, lock);
         for (int i = 0; i < keys.size(); i++)
-            if (values.get(i) == null) transaction.relyOnAbsence(keys.get(i));
+            if (values.get(i) == null) transaction.schema().relyOnAbsence(keys.get(i));
         return values;
     }
 
@@ -121,11 +121,11 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         // No commit would wait for those who keep a key, so this lock cannot be skipped.
         if (lock.concernsKey() && !transaction.stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
-            if (lock.exclusive() && transaction.skipsLock())
-                return transaction.readUnlocked(getAll(keys));
+            if (lock.exclusive() && transaction.skippedLocks().skipsLock())
+                return transaction.skippedLocks().readUnlocked(getAll(keys));
             // Its commit would wait for the row while it holds this later lock, as that of a new
             // parent.
-            if (transaction.hasUnlockedRow() && !transaction.stopBeingOptimistic())
+            if (transaction.skippedLocks().hasUnlockedRow() && !transaction.stopBeingOptimistic())
                 throw Suspension.NEEDS_THREAD;
             return transaction
                     .reads()
