@@ -291,13 +291,8 @@ final class BindingState {
     /// Binds the query of a view, whose whole rows follow their relations: they have their column
     /// names, and the columns that were added since. A stored view that this makes invalid, such as
     /// `SELECT to_json(p) FROM pets p GROUP BY id, name`, keeps the rows with which it was created.
-    /// It then also keeps the rules of earlier releases, where the present ones could break it.
-    <T> T bindView(Supplier<T> query) {
-        return bindView(query, _ -> true);
-    }
-
-    /// Also keeps the earlier rules if the present ones give a column another type than the catalog
-    /// has.
+    /// It then also keeps the rules of earlier releases, where the present ones could break it. So
+    /// it does if the present ones give a column another type than the catalog has.
     <T> T bindView(View view, Supplier<T> query, Function<T, List<SqlType>> typesOf) {
         List<TypeKind> stored =
                 view.columns().stream().map(column -> column.type().kind()).toList();

@@ -48,7 +48,7 @@ public final class ExplicitViewText {
         Query query = explicit.text.parse();
         BoundQuery bound;
         try {
-            bound = state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query));
+            bound = bind(view, query, state, names);
         } catch (SqlException _) {
             // One view that cannot be read any more must not hide the others in `pg_views`.
             state.checkInterrupt();
@@ -96,9 +96,7 @@ public final class ExplicitViewText {
         BindingState state = newState(names);
         try {
             Query query = Parser.parseQuery(text);
-            List<NamedValue> columns =
-                    state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query))
-                            .columns();
+            List<NamedValue> columns = bind(view, query, state, names).columns();
             return columns.size() == view.columns().size()
                     && IntStream.range(0, columns.size())
                             .allMatch(i -> columns.get(i).type().is(view.columns().get(i).type()));
@@ -120,7 +118,7 @@ public final class ExplicitViewText {
         state.collect(explicit);
         Query query = explicit.text.parse();
         try {
-            var _ = state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query));
+            var _ = bind(view, query, state, names);
             var printer =
                     new QueryPrinter(
                             explicit.meaning,
@@ -201,6 +199,13 @@ public final class ExplicitViewText {
         state.collect(explicit);
         var _ = new QueryBinder(state, Scope.root(names)).bind(explicit.text.parse());
         return explicit.text.edited();
+    }
+
+    private static BoundQuery bind(View view, Query query, BindingState state, Namespace names) {
+        return state.bindView(
+                view,
+                () -> new QueryBinder(state, Scope.root(names)).bind(query),
+                bound -> bound.columns().stream().map(NamedValue::type).toList());
     }
 
     private static BindingState newState(Namespace names) {

@@ -133,7 +133,7 @@ public enum Setting implements SettingDefinition {
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),
     LC_CTYPE("lc_ctype", "C", READ_ONLY, "The locale of character classes."),
     LC_MESSAGES("lc_messages", "C", fixed("c|posix|en_.*"), "Messages are in English."),
-    LC_MONETARY("lc_monetary", "C", fixed("c|posix|c\\.utf-?8|en_us.*"), "Money is in dollars."),
+    LC_MONETARY("lc_monetary", "C", SettingType.MONETARY, "Money is in dollars."),
     LC_NUMERIC(
             "lc_numeric",
             "C",

@@ -32,6 +32,11 @@ interface SettingType {
                     value.equalsIgnoreCase("sql_ascii")
                             ? "SQL_ASCII"
                             : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
+    SettingType MONETARY =
+            (setting, value) ->
+                    value.matches("(?i)en_us.*")
+                            ? value
+                            : fixed("c|posix|c\\.utf-?8").normalize(setting, value);
     SettingType INTERVAL_STYLE = oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601");
     SettingType CONSISTENCY = (_, value) -> level(value).map(Consistency::toString).orElse("");
 
