@@ -11,12 +11,16 @@ import io.capstan.sql.expression.DateTimeLiteral;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
@@ -264,16 +268,49 @@ record Coercions(
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
         var constant = new Constant(value, type);
         typeUses.noteLiteral(position, text, value, type);
+        if (value instanceof Long oid) noteNamedObject(text, type, oid);
         if (cast.isImmutable() || type.kind() == TypeKind.ENUM) {
             return constant;
         }
+        // The reader of a view has a search path of its own.
+        Constant source =
+                named.filter(_ -> namespace.viewOid() != 0)
+                        .map(relation ->
+                                new Constant(
+                                        Identifiers.quote(relation.schema())
+                                                + "."
+                                                + Identifiers.quote(relation.name()),
+                                        SqlType.UNKNOWN))
+                        .orElse(literal);
         var reading =
                 new CachedExpression(
-                        new Conversion(literal, cast, type, CastContext.IMPLICIT),
-                        slots.allocate());
+                        new Conversion(source, cast, type, CastContext.IMPLICIT), slots.allocate());
         return "DR".indexOf((type.isArray() ? type.element() : type).category()) >= 0
                 ? new DateTimeLiteral(reading, constant)
                 : reading;
+    }
+
+    /// Notes the user's type or routine that a literal names.
+    private void noteNamedObject(String text, SqlType type, long oid) {
+        boolean isRoutine = type.kind() == TypeKind.REGPROC || type.kind() == TypeKind.REGPROCEDURE;
+        if ((!isRoutine && type.kind() != TypeKind.REGTYPE)
+                || oid < SqlCatalog.FIRST_USER_OID
+                || text.matches("\\d+")) return;
+        if (isRoutine) {
+            QualifiedName name =
+                    Parser.parseQualifiedName(
+                            type.kind() == TypeKind.REGPROC
+                                    ? text
+                                    : text.substring(0, text.indexOf('(')));
+            if (!namespace.routines(name.schema(), name.name()).isEmpty())
+                typeUses.noteObject((int) oid);
+            return;
+        }
+        TypeName written = Parser.parseTypeName(text);
+        namespace
+                .type(written.name().schema(), written.name().name())
+                .map(found -> written.array() ? found.array() : found)
+                .ifPresent(found -> typeUses.noteObject(SchemaObject.Dependency.on(found).oid()));
     }
 
     /// What a literal of `regclass` names, unless that is an index.

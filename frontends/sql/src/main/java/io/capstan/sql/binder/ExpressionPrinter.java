@@ -19,6 +19,7 @@ import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ final class ExpressionPrinter {
     }
 
     SqlType type(Expr expr) {
+        Optional<Expr.FunctionCall> attribute = meaning.asCall(expr);
+        if (attribute.isPresent()) return type(attribute.get());
         if (expr instanceof Expr.ScalarSubquery subquery)
             return queries.types(subquery.query().body()).getFirst();
         if (isUntyped(expr)) return SqlType.UNKNOWN;
@@ -138,6 +141,8 @@ final class ExpressionPrinter {
     }
 
     PrintedExpression of(Expr expr) {
+        Optional<Expr.FunctionCall> attribute = meaning.asCall(expr);
+        if (attribute.isPresent()) return of(attribute.get());
         return switch (expr) {
             case Expr.NullLiteral _ -> text(Shape.CONSTANT, "NULL::unknown");
             case Expr.StringLiteral literal ->
@@ -226,6 +231,11 @@ final class ExpressionPrinter {
                                     + (value.precision() == null
                                             ? ""
                                             : "(" + value.precision() + ")"));
+            case Expr.FunctionCall call when meaning.castCalls.containsKey(call) ->
+                    cast(
+                            of(call.arguments().getFirst()),
+                            type(call.arguments().getFirst()),
+                            QueryMeaning.require(meaning.castCalls, call));
             case Expr.FunctionCall call ->
                     new PrintedExpression(
                             Shape.CALL, () -> new CallPrinter(queries, this).call(call));

@@ -80,7 +80,15 @@ record FunctionBinder(ExpressionBinder binder) {
         boolean exists =
                 functions().find(name, List.of(type)).isPresent()
                         || !new RoutineBinder(binder, call).candidates().isEmpty();
-        return exists ? Optional.of(bind(call)) : Optional.empty();
+        if (!exists) return Optional.empty();
+        Expression bound = bind(call);
+        binder.state()
+                .viewText(binder.scope())
+                .ifPresent(text -> {
+                    text.meaning.attributeCalls.add(call);
+                    text.meaning.values.put(call, bound);
+                });
+        return Optional.of(bound);
     }
 
     private Optional<Expression> asFieldOrCast(String name, List<Operand> operands) {
@@ -125,6 +133,13 @@ record FunctionBinder(ExpressionBinder binder) {
                 candidates.isEmpty() ? asFieldOrCast(name, operands) : Optional.empty();
         if (cast.isPresent()) {
             checkSyntax(call, FunctionKind.SCALAR);
+            SqlType type = cast.get().type();
+            if (type.userType() != null && asField(name, operands).isEmpty()) {
+                binder.state().noteObject(type.oid());
+                binder.state()
+                        .viewText(binder.scope())
+                        .ifPresent(text -> text.meaning.castCalls.put(call, type));
+            }
             return cast.get();
         }
         RoutineBinder.Bound routine =

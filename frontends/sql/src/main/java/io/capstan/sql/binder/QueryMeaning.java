@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,13 @@ final class QueryMeaning {
     final Map<Expr, List<ColumnUse>> columns = new LinkedHashMap<>();
     final Map<Expr, ParameterUse> parameters = new LinkedHashMap<>();
     final Map<Expr, Callee> callees = new LinkedHashMap<>();
+
+    /// The calls that were written as `x.f`.
+    final List<Expr.FunctionCall> attributeCalls = new ArrayList<>();
+
+    /// The calls that are casts to a user's type, as `mood(x)` is.
+    final Map<Expr, SqlType> castCalls = new LinkedHashMap<>();
+
     final Map<Expr, List<NamedValue>> fields = new LinkedHashMap<>();
     final Map<FromItem, ScopeTable> tables = new LinkedHashMap<>();
     final Map<FromItem, List<String>> naturalColumns = new LinkedHashMap<>();
@@ -82,6 +90,23 @@ final class QueryMeaning {
                             .map(table -> part(table, WHOLE_ROW, column))
                             .orElse(use);
         columns.put(reference, List.of(use));
+    }
+
+    /// The call that `x.f` stands for, if it is one.
+    Optional<Expr.FunctionCall> asCall(Expr expr) {
+        return switch (expr) {
+            case Expr.ColumnRef name ->
+                    attributeCall(new Expr.Star(name.qualifier(), name.position()), name.name());
+            case Expr.FieldAccess access -> attributeCall(access.row(), access.field());
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<Expr.FunctionCall> attributeCall(Expr argument, @Nullable String name) {
+        return attributeCalls.stream()
+                .filter(call ->
+                        call.name().name().equals(name) && call.arguments().contains(argument))
+                .findFirst();
     }
 
     void noteStar(Expr.Star star, List<NamedValue> expanded, Scope scope) {

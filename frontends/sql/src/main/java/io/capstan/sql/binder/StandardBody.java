@@ -143,7 +143,9 @@ public record StandardBody(RoutineDefinition routine) implements Variables {
         for (Expr expr : meaning.values.keySet()) {
             if (expr instanceof Expr.Parameter parameter)
                 meaning.parameters.put(expr, use(List.of("$" + parameter.number()), byName));
-            if (expr instanceof Expr.ColumnRef name && !meaning.columns.containsKey(name))
+            if (expr instanceof Expr.ColumnRef name
+                    && !meaning.columns.containsKey(name)
+                    && meaning.asCall(name).isEmpty())
                 meaning.parameters.put(
                         expr,
                         use(

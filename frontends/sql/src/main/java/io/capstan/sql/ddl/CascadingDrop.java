@@ -18,6 +18,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -194,7 +195,9 @@ final class CascadingDrop {
             dependents.add(new Dependent(describe(table, generated), describe(table, column)));
             removeColumn(edit.table(table.oid()), generated);
         }
+        CatalogNamespace withColumn = edit.context().names();
         edit.put(withoutColumn(edit.table(table.oid()), number));
+        objects.removeBrokenBodies(table.oid(), withColumn, describe(table, column));
         removeReferences(
                 table.oid(), key -> key.parentColumns().contains(number), describe(table, column));
         var owner = new SequenceDefinition.Owner(table.oid(), number);

@@ -77,7 +77,8 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                         .filter(view -> renamed.stream().anyMatch(view::reads))
                         .isPresent()
                 || TextMeaning.objectsOf(text, before).stream().anyMatch(renamed::contains)
-                || !withCurrentNames(text.sql(), _ -> false).equals(text.sql());
+                || !withCurrentNames(withCurrentLiterals(text.sql(), text), _ -> false)
+                        .equals(text.sql());
     }
 
     private String updated(StoredText text) {
@@ -94,7 +95,13 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
                                     body -> body.qualified(before.forBody(oid), currentRelations()))
                             .map(routine -> routine.body().text())
                             .orElse(sql);
-        return withCurrentNames(sql, TextMeaning.objectsOf(text, before)::contains);
+        return withCurrentNames(
+                withCurrentLiterals(sql, text), TextMeaning.objectsOf(text, before)::contains);
+    }
+
+    private String withCurrentLiterals(String sql, StoredText text) {
+        return NameLiterals.renamed(
+                sql, text.bindings().objects(), before.catalog(), edit.catalog());
     }
 
     /// Other texts follow renamed columns and fields later in the statement.
@@ -103,13 +110,8 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
         ViewDefinition view = edit.catalog().storedQuery(old.oid()).orElse(null);
         if (view != null && !Views.isValid(view, after)) throw refusal(view);
         if (old instanceof RoutineDefinition
-                && !binds(old.oid(), after)
-                && binds(old.oid(), before)) throw refusal(old);
-    }
-
-    private static boolean binds(int oid, CatalogNamespace names) {
-        return StoredText.in(names.catalog().entry(oid).orElseThrow(), names.catalog()).stream()
-                .allMatch(text -> TextMeaning.of(text, names).error() == null);
+                && !TextMeaning.allBind(old.oid(), after)
+                && TextMeaning.allBind(old.oid(), before)) throw refusal(old);
     }
 
     private boolean hasOtherNames(CatalogEntry old) {

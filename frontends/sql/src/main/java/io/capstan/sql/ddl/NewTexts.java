@@ -3,9 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
-import io.capstan.sql.parser.StoredNames;
 import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
@@ -16,7 +14,6 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TextMeaning;
 import java.util.List;
-import java.util.Optional;
 
 /// Gives the texts of new definitions their stored form, with [Bindings] from cluster version 14
 /// on.
@@ -41,26 +38,11 @@ record NewTexts(SchemaEdit edit) {
         } catch (SqlException error) {
             throw error.withoutPosition();
         }
-        return new StoredExpression(withFullRelationNames(printed), columns, bindings(usedObjects));
+        return new StoredExpression(withFullLiterals(printed), columns, bindings(usedObjects));
     }
 
-    /// A literal such as `'ids'::regclass` is read again in each session that evaluates it.
-    String withFullRelationNames(String printed) {
-        return StoredNames.replace(
-                printed,
-                (use, name) ->
-                        use != StoredNames.Use.RELATION
-                                ? Optional.empty()
-                                : edit.context()
-                                        .names()
-                                        .relation(name.schema(), name.name())
-                                        .filter(found ->
-                                                !found.schema()
-                                                        .equals(CatalogNamespace.SYSTEM_SCHEMA))
-                                        .map(found ->
-                                                Identifiers.quote(found.schema())
-                                                        + "."
-                                                        + Identifiers.quote(found.name())));
+    String withFullLiterals(String printed) {
+        return NameLiterals.qualified(printed, edit.context().names());
     }
 
     /// The caller has the right to change the text, or leaves its meaning as it is.
@@ -79,13 +61,15 @@ record NewTexts(SchemaEdit edit) {
     /// query that uses any is printed with full names, if it can be.
     void bindView(int oid, List<Integer> usedObjects) {
         Bindings bindings = inSession(usedObjects).asWritten();
-        if (!bindings.objects().isEmpty()) {
+        ViewDefinition view = edit.catalog().storedQuery(oid).orElseThrow();
+        if (!bindings.objects().isEmpty() || view.sql().contains("'::regclass")) {
             record(ObjectProperty.BINDINGS, oid, bindings);
             CatalogNamespace names = edit.context().names();
-            ViewDefinition view = edit.catalog().storedQuery(oid).orElseThrow();
+
             ViewDefinition printed =
                     ExplicitViewText.qualified(
                                     names.view(view), view.sql(), names, relation -> relation)
+                            .map(this::withFullLiterals)
                             .map(view::withSql)
                             .orElse(null);
             if (printed != null && Views.isValid(printed, names)) {

@@ -3,14 +3,17 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableType;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.SchemaObjectKind;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.ObjectUses;
+import io.capstan.sql.table.TextMeaning;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -63,6 +66,17 @@ final class ObjectDependents {
                             .ifPresent(dependent -> cascadeTo(dependent, dependency, cause));
             }
         }
+    }
+
+    /// Removes the routines whose SQL-standard bodies name a column that the table has lost.
+    void removeBrokenBodies(int tableOid, CatalogNamespace before, String cause) {
+        var dependency = SchemaObject.Dependency.on(tableOid);
+        for (RoutineDefinition routine : edit.catalog().objects(RoutineDefinition.class))
+            if (routine.dependencies().contains(dependency)
+                    && isPresent(routine.oid())
+                    && !TextMeaning.allBind(routine.oid(), edit.context().names())
+                    && TextMeaning.allBind(routine.oid(), before))
+                cascadeTo(routine, dependency, cause);
     }
 
     void removeColumnsOfRowType(RelationDefinition removed) {

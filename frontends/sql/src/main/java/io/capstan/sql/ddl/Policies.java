@@ -145,9 +145,9 @@ record Policies(SchemaEdit edit) {
                     .ifPresent(relation -> edit.access().requireUsage(relation.schemaOid()));
         var texts = new NewTexts(edit);
         texts.record(property, policy.oid(), texts.bindings(binder.usedObjects()));
-        if (!PolicyText.hasSubquery(written.text()))
-            return texts.withFullRelationNames(bound.sql());
+        if (!PolicyText.hasSubquery(written.text())) return texts.withFullLiterals(bound.sql());
         return ExplicitViewText.qualifiedCondition(names.relation(table), written.text(), names)
+                .map(texts::withFullLiterals)
                 .orElseGet(() -> {
                     texts.record(
                             property,

@@ -67,7 +67,7 @@ record Routines(SchemaEdit edit) {
         requireTypesOfLanguage(wanted);
         var texts = new NewTexts(edit);
         RoutineDefinition written =
-                store(wanted.mapDefaults(texts::withFullRelationNames), create.orReplace());
+                store(wanted.mapDefaults(texts::withFullLiterals), create.orReplace());
         boolean hasDefaults =
                 written.parameters().stream().anyMatch(each -> each.defaultSql() != null);
         texts.record(
@@ -95,6 +95,7 @@ record Routines(SchemaEdit edit) {
                 body.flatMap(each -> each.withFixedTimes(edit.context().names()))
                         .flatMap(each ->
                                 each.qualified(edit.context().names(), relation -> relation))
+                        .map(full -> full.withBodyText(texts.withFullLiterals(full.body().text())))
                         .filter(full -> meaningOf(full, bindings).error() == null);
         // The printed text also names the types of literals.
         printed.ifPresent(full -> used.addAll(meaningOf(full, bindings).binder().usedObjects()));

@@ -206,15 +206,20 @@ public final class CatalogNamespace implements Namespace {
                 bindings,
                 _ -> {
                     CatalogNamespace names =
-                            withSearchPath(
-                                    bindings.isPrinted()
-                                            ? searchPath
-                                            : SchemaPath.names(catalog, bindings.searchPath()));
+                            withSearchPath(bindings.isPrinted() ? searchPath : pathOf(bindings));
                     names.isForStoredText = true;
                     names.visible = VisibleObjects.of(bindings, searchPath, allRoutines());
                     names.forStoredTexts = forStoredTexts;
                     return names;
                 });
+    }
+
+    /// The temporary tables of a caller must hide nothing.
+    private List<String> pathOf(Bindings bindings) {
+        return Stream.concat(
+                        SchemaPath.names(catalog, bindings.searchPath()).stream(),
+                        Stream.of(SchemaDefinition.TEMPORARY_ALIAS))
+                .toList();
     }
 
     /// The names in the SQL-standard body of a routine.

@@ -42,6 +42,12 @@ public record TextMeaning(StatementBinder binder, QueryText source, @Nullable Sq
         }
     }
 
+    /// Whether every text of an entry is valid.
+    public static boolean allBind(int oid, CatalogNamespace names) {
+        return StoredText.in(names.catalog().entry(oid).orElseThrow(), names.catalog()).stream()
+                .allMatch(text -> of(text, names).error() == null);
+    }
+
     /// The oids of the objects on which the text depends.
     public static List<Integer> objectsOf(StoredText text, CatalogNamespace names) {
         Bindings bindings = text.bindings();
