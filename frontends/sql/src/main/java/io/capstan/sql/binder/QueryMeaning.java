@@ -87,7 +87,10 @@ final class QueryMeaning {
                     scope.allTables()
                             .filter(table -> table.name().equals(reference.name()))
                             .findFirst()
-                            .map(table -> part(table, WHOLE_ROW, column))
+                            .map(table ->
+                                    table.wholeRow() == ScopeTable.WholeRow.SCALAR
+                                            ? part(table, 0, table.columns().getFirst())
+                                            : part(table, WHOLE_ROW, column))
                             .orElse(use);
         columns.put(reference, List.of(use));
     }

@@ -22,6 +22,9 @@ SELECT json_agg(o)::text FROM numbers() o;
 SELECT to_json(o)::text FROM json_to_recordset('[{"a":1}]') o (a int);
 SELECT to_json(o)::text FROM unnest(ARRAY[ROW(1)::one]) o;
 SELECT to_json(o)::text FROM json_array_elements('[1]') o;
+CREATE VIEW elements AS SELECT e, e ->> 0 f, to_json(o)::text j FROM jsonb_array_elements('[1]') e, ones() o;
+ALTER FUNCTION ones RENAME TO units;
+SELECT *, pg_get_viewdef('elements') FROM elements;
 
 -- Two outputs of one column are two keys.
 SELECT x, y, grouping(x, y), count(*) FROM (SELECT a x, a y FROM t) s GROUP BY GROUPING SETS (x, y);
