@@ -50,6 +50,8 @@ class RoutineProgramsTest extends SimulatedSqlCases {
                                             seed,
                                             actual,
                                             expected));
+                    run(session, "rollback");
+                    var _ = reference.run("rollback");
                     break;
                 }
             }
