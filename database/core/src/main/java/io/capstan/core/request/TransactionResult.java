@@ -52,15 +52,19 @@ public sealed interface TransactionResult extends Result {
         /// As in the golden files of earlier releases.
         @Override
         public String toString() {
-            return "RowsRead[rows=%s, page=%s, unread=%s, skipped=%s, changed=%s, positions=%s%s]"
-                    .formatted(
-                            rows,
-                            page,
-                            unread,
-                            skipped,
-                            changed,
-                            positions,
-                            isTableFresh ? ", isTableFresh" : "");
+            return "RowsRead[rows="
+                    + rows
+                    + ", page="
+                    + page
+                    + ", unread="
+                    + unread
+                    + ", skipped="
+                    + skipped
+                    + ", changed="
+                    + changed
+                    + ", positions="
+                    + positions
+                    + (isTableFresh ? ", isTableFresh]" : "]");
         }
     }
 

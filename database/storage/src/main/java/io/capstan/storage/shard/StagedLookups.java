@@ -89,6 +89,17 @@ public final class StagedLookups {
         if (locked.isPresent())
             return Optional.of(
                     new TransactionResult.Aborted(ErrorCode.ROW_LOCKED, describe(locked.get())));
+        return writerOfReads(step, attempt)
+                .map(found ->
+                        new TransactionResult.Aborted(
+                                ErrorCode.TRANSACTION_CONFLICT,
+                                "the large transaction "
+                                        + found.by().transaction()
+                                        + " is changing rows that this one has read; run it again once that has ended"));
+    }
+
+    /// Another attempt that writes what the step has read.
+    public Optional<Reserved> writerOfReads(TransactionCommand step, Attempt attempt) {
         Optional<Reserved> changing =
                 reserved(
                         step.rows().keyReads().stream().map(KeyRead::key).toList(),
@@ -96,12 +107,7 @@ public final class StagedLookups {
                         attempt);
         for (PageRead page : step.rows().pageReads())
             if (changing.isEmpty()) changing = writtenIn(page.routingKeys(), attempt);
-        return changing.map(found ->
-                new TransactionResult.Aborted(
-                        ErrorCode.TRANSACTION_CONFLICT,
-                        "the large transaction "
-                                + found.by().transaction()
-                                + " is changing rows that this one has read; run it again once that has ended"));
+        return changing;
     }
 
     public static String describe(Reserved locked) {

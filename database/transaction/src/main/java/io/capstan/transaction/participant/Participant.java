@@ -153,7 +153,11 @@ public final class Participant {
                                         .or(() ->
                                                 locks.commitRefusal(attempt.transaction(), step)));
         if (refusal.isPresent()) context.answer(request, refusal.get());
-        else context.submit(request);
+        else
+            heartbeats
+                    .endedWriterOfReads(step)
+                    .ifPresentOrElse(
+                            writer -> blocked(request, writer), () -> context.submit(request));
     }
 
     /// Whether the replica can still read as of this time, and has all later versions.

@@ -1,14 +1,17 @@
 package io.capstan.transaction.participant;
 
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.storage.shard.StagedLookups;
 import io.capstan.storage.shard.StagedPart;
 import io.capstan.storage.shard.StagedParts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// What a leader has heard from the clients of its staged parts. Their heartbeats are the renewals
 /// of their locks.
@@ -51,6 +54,16 @@ final class StagingHeartbeats {
     /// The client has released the attempt's locks.
     void ended(Attempt attempt) {
         staged().of(attempt).map(this::clientOf).ifPresent(client -> client.hasEnded = true);
+    }
+
+    /// The rolled-back attempt that would make this step fail, because its part is not removed yet.
+    Optional<Attempt> endedWriterOfReads(TransactionCommand step) {
+        if (clients.isEmpty() || clients.values().stream().noneMatch(client -> client.hasEnded))
+            return Optional.empty();
+        return Participant.attemptOf(step)
+                .flatMap(attempt -> staged().lookups().writerOfReads(step, attempt))
+                .map(StagedLookups.Reserved::by)
+                .filter(writer -> !isAlive(writer));
     }
 
     /// Whether the attempt has a staged part whose client is still at work.
