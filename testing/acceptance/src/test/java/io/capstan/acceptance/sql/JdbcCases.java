@@ -118,6 +118,22 @@ abstract class JdbcCases {
     }
 
     @Test
+    void aQueryLocksOnlyTheRowsThatWereFetched() throws SQLException {
+        run(connection, "insert into item select g, 1 from generate_series(1, 5) g");
+        connection.setAutoCommit(false);
+        String sql = "select id from item order by id for update skip locked";
+        try (var select = connection.prepareStatement(sql);
+                Connection other = cluster.connect(2);
+                var rest = other.prepareStatement(sql)) {
+            select.setFetchSize(2);
+            ResultSet rows = select.executeQuery();
+            assertThat(column(rest.executeQuery(), 1)).isEqualTo("3,4,5");
+            assertThat(column(rows, 1)).isEqualTo("1,2,3,4,5");
+        }
+        connection.commit();
+    }
+
+    @Test
     void aSavepointRecoversFromAnError() throws SQLException {
         connection.setAutoCommit(false);
         run(connection, "insert into item values (1, 1)");
