@@ -62,6 +62,30 @@ class BindingsTest {
         }
     }
 
+    @Test
+    void soDoThoseFromBeforeUsersHadFunctions() {
+        var database = new TestDatabase();
+        database.store().setClusterVersion(6);
+        database.execute(
+                """
+                create sequence s;
+                create table t (kind varchar, tags int[] check (cardinality(tags) = 1));
+                create view v as select lower(kind) from t;
+                create view drawn as select nextval('s')
+                """);
+
+        database.store().setClusterVersion(Feature.NAME_BINDINGS.since());
+        database.execute(
+                """
+                create function lower(varchar) returns text return 'later';
+                create function cardinality(int[]) returns int return 2;
+                insert into t values ('Gift', '{1}')
+                """);
+
+        assertThat(database.rows("table v")).containsExactly("gift");
+        assertThat(database.outcome("drop sequence s")).isEqualTo("2BP01");
+    }
+
     private static List<Answer> answers(TestDatabase database) {
         return EveryDefinition.USES.stream().map(sql -> Answer.of(database, sql)).toList();
     }
@@ -100,6 +124,12 @@ class BindingsTest {
                 """);
         assertThat(database.rows("table plain")).containsExactly("gift|GIFT|Gift1");
         assertThat(database.rows("table implicit")).containsExactly("f|GIFT");
+
+        database.store().setClusterVersion(Feature.NAME_BINDINGS.since());
+        database.execute(
+                "create operator public.= (leftarg = json, rightarg = json, function = app.same)");
+        assertThat(database.rows("table implicit")).containsExactly("f|GIFT");
+        assertThat(database.outcome("drop operator app.= (json, json)")).isEqualTo("2BP01");
     }
 
     @ParameterizedTest
