@@ -80,4 +80,17 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
         assertThat(world.now() - startNanos).isBetween(SECOND_NANOS * 3 / 4, SECOND_NANOS);
         assertThat(run(app, "select sum(n) from t")).containsExactly(1000L);
     }
+
+    @Test
+    void aRepeatableReadTransactionCanCreateAndFillATableWithAPolicy() {
+        assertThat(
+                        run(
+                                app,
+                                "begin isolation level repeatable read",
+                                "create table spread (id int primary key) with (shards = 3)",
+                                "insert into spread values (7)",
+                                "commit",
+                                "table spread"))
+                .containsExactly(7L);
+    }
 }

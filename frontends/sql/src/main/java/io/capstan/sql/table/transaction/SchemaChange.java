@@ -185,8 +185,7 @@ public final class SchemaChange {
         unused.putAll(storageOf(base));
         for (int id : storageOf(edited).keySet()) {
             unused.remove(id);
-            if (recordedAsGarbage.contains(id))
-                transaction.delete(database.keyspace(), StorageKeys.garbage(id));
+            if (recordedAsGarbage.contains(id)) deleteGarbage(id);
         }
         unused.forEach((id, keyspace) -> {
             if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
@@ -222,6 +221,14 @@ public final class SchemaChange {
         return new KvException(
                 KvException.Kind.SERIALIZATION,
                 "could not serialize access due to a concurrent schema change or table lock");
+    }
+
+    /// The record is newer than a snapshot above READ COMMITTED, and the lock moves that past it.
+    private void deleteGarbage(int storageId) {
+        Bytes key = StorageKeys.garbage(storageId);
+        if (!seesLaterCommits)
+            transaction.lock(database.keyspace(), key, KvTransaction.LockMode.EXCLUSIVE);
+        transaction.delete(database.keyspace(), key);
     }
 
     private void putGarbage(KvTransaction writer, int storageId, String keyspace) {
