@@ -164,7 +164,7 @@ final class StatementRunner {
                                 || failure.kind() == KvException.Kind.DEADLOCK
                                 || state.tableLocks().hasPostponedRequest())) state.abandonStore();
                 else throw failure;
-                if (state.started() == null && !state.tableLocks().prepareRepetition())
+                if (state.started() == null && !state.tableLocks().prepareRepetition(failure))
                     throw failure;
             }
             if (attempt >= ATTEMPTS_WITHOUT_PAUSE)

@@ -36,6 +36,10 @@ public final class Database {
     /// After this many conflicts, a separate transaction fails the statement with 40001.
     private static final int MAX_ATTEMPTS = 20;
 
+    /// A cycle that comes back so often runs through the session's other locks, which only its
+    /// statement can give up.
+    private static final int MAX_DEADLOCKS = 3;
+
     /// How many of the last written tables a session remembers.
     private static final int MAX_RECENT_TABLES = 8;
 
@@ -242,10 +246,12 @@ public final class Database {
     }
 
     private <T> T repeat(Supplier<T> transaction) {
-        for (int attempt = 1; ; attempt++) {
+        for (int attempt = 1, deadlocks = 0; ; attempt++) {
             try {
                 return transaction.get();
             } catch (KvException failure) {
+                if (failure.kind() == KvException.Kind.DEADLOCK && ++deadlocks == MAX_DEADLOCKS)
+                    throw failure;
 
                 if (!failure.isConflict() && failure.kind() != KvException.Kind.UNKNOWN_COMMIT)
                     throw failure;

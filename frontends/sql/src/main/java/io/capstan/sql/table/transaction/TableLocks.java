@@ -249,11 +249,12 @@ public final class TableLocks {
 
     /// Called when a first statement has failed and its transaction of the store is rolled back.
     /// Returns false if the statement cannot be repeated, because earlier locks are lost.
-    public boolean prepareRepetition() {
+    public boolean prepareRepetition(KvException failure) {
         boolean unreliable = deadlocked || fences.foundLoss();
         if (unreliable && heldBeforeStatement) return false;
         Request request = postponed;
-        if (unreliable || (!heldBeforeStatement && !fences.isEmpty())) releaseAll();
+        boolean isInTheWay = !fences.isEmpty() || failure.kind() == KvException.Kind.DEADLOCK;
+        if (unreliable || (!heldBeforeStatement && isInTheWay)) releaseAll();
         postponed = null;
         if (request != null) lock(request.relation(), request.mode(), Wait.AT_ONCE);
         return true;
