@@ -64,6 +64,24 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void anExportedSnapshotIsSettled() {
+        run(app, SPLIT);
+
+        assertThat(roundsOf("do $$declare id text = pg_export_snapshot(); begin end$$")).isOne();
+    }
+
+    @Test
+    void aProcedureThatHasCommittedAsksBeforeReadsThatCannotStartAgain() {
+        run(app, SPLIT);
+
+        assertThat(
+                        roundsOf(
+                                """
+                                do $$begin commit; execute 'explain analyze select from t where id = 900'; end$$"""))
+                .isOne();
+    }
+
+    @Test
     void aRowThatIsComputedAheadStillFailsItsStatement() {
         run(app, SPLIT);
         assertThatThrownBy(() -> run(app, "select 1 / (id - 3) from t where id < 9"))

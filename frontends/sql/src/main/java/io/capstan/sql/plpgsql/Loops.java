@@ -94,9 +94,11 @@ record Loops(Compilation unit, Source in, Jump.Label label) {
                 dynamic
                         ? DynamicStatement.compile(unit, "loop")
                         : RowSource.of(unit.statement("loop"));
+        int bodyStart = in.mark();
+        Step body = body();
         return new Statements.Compiled(
                 dynamic ? "FOR over EXECUTE statement" : "FOR over SELECT rows",
-                overRows(rows, destination, body()));
+                new RowLoop(label, rows, destination, body, RowLoop.traitsSince(bodyStart, in)));
     }
 
     private Destination destination(Lexeme first, String ifUnknown) {
@@ -138,25 +140,6 @@ record Loops(Compilation unit, Source in, Jump.Label label) {
             call.setFound(reverse ? from >= to : from <= to);
             return own.leave(jump);
         };
-    }
-
-    /// All rows are computed first, so the body's own changes do not show in them.
-    private Step overRows(RowSource source, Destination destination, Step body) {
-        Jump.Label own = label;
-        return call ->
-                source.<@Nullable Jump>withRows(
-                        call,
-                        (rows, rowType) -> {
-                            if (rows.isEmpty()) destination.assign(call, null, rowType);
-                            Jump jump = null;
-                            for (int i = 0; i < rows.size() && !own.ends(jump); i++) {
-                                call.step();
-                                destination.assign(call, rows.get(i), rowType);
-                                jump = body.run(call);
-                            }
-                            call.setFound(!rows.isEmpty());
-                            return own.leave(jump);
-                        });
     }
 
     private Step overCursor(String name) {

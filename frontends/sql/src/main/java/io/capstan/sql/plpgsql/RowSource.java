@@ -24,18 +24,23 @@ interface RowSource {
         };
     }
 
+    /// Adds all rows to `rows`, and returns their type.
+    default SqlType query(Activation call, List<@Nullable Object[]> rows) {
+        SqlType rowType = run(call, Long.MAX_VALUE, rows).rowType();
+        if (rowType == null)
+            throw new SqlException(
+                    SqlState.INVALID_CURSOR_DEFINITION,
+                    "cannot open a statement that returns no rows as cursor");
+        return rowType;
+    }
+
     /// Gives `use` all rows and their type. They count as memory until it returns.
     default <T extends @Nullable Object> T withRows(
             Activation call, BiFunction<List<@Nullable Object[]>, SqlType, T> use) {
         MemoryBudget memory = call.session().memory().newShare();
         try {
             var rows = new RowList(memory);
-            SqlType rowType = run(call, Long.MAX_VALUE, rows).rowType();
-            if (rowType == null)
-                throw new SqlException(
-                        SqlState.INVALID_CURSOR_DEFINITION,
-                        "cannot open a statement that returns no rows as cursor");
-            return use.apply(rows, rowType);
+            return use.apply(rows, query(call, rows));
         } finally {
             memory.releaseAll();
         }

@@ -137,9 +137,14 @@ public class Frame {
         if (bytes < UNCOUNTED_BYTES) return;
         if (chargedBytes == null) chargedBytes = new long[values.length];
         if (bytes <= chargedBytes[slot]) return;
-        if (memory == null) memory = session.memory().newShare();
-        memory.adjust(bytes - chargedBytes[slot]);
+        memory().adjust(bytes - chargedBytes[slot]);
         chargedBytes[slot] = bytes;
+    }
+
+    /// The first call ties it to the statement that is running.
+    public MemoryBudget memory() {
+        if (memory == null) memory = session.memory().newShare();
+        return memory;
     }
 
     public void close() {

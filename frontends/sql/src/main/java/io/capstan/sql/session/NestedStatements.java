@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.routine.LoopRows;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.ddl.DdlStatements;
@@ -149,6 +150,7 @@ final class NestedStatements {
     }
 
     private boolean mayRepeat(int attempt, @Nullable List<@Nullable Object[]> rows) {
+        if (rows instanceof LoopRows loop && loop.hasRun()) return false;
         return attempt < MAX_ATTEMPTS && context.isRepeatable() && (rows == null || rows.isEmpty());
     }
 
@@ -176,6 +178,8 @@ final class NestedStatements {
         Plan plan = plan(statement, frame);
         SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
         try {
+            if (rows instanceof LoopRows loop && plan instanceof RowPlan query && new LoopQueries(context, held).run(query, frame, loop))
+                return new RoutineSession.Outcome(rowType(query.columns().orElseThrow()), 0, List.of());
             StatementResult result =
                     plan instanceof RowPlan query
                             ? query.run(frame.values(), maxRows)

@@ -175,7 +175,8 @@ final class RowPlan implements Plan {
     StatementResult runAsCursor(@Nullable Object[] parameters, int firstRows) {
         if (!canLockAsFetched()) return run(start(parameters), SOME_ROWS);
         QueryPlan plan = ((Reading) body).plan();
-        Execution execution = start(parameters);
+        // A routine goes on changing its variables.
+        Execution execution = start(parameters.clone());
         StatementResult result =
                 LockedRows.of(plan)
                         .lockAsFetched(plan, execution, context.transaction(), firstRows)
@@ -184,6 +185,15 @@ final class RowPlan implements Plan {
         if (result.isComputing()) prepareToStream(result, false);
         context.state().cursors().setRunning(result);
         return result;
+    }
+
+    boolean callsHaveEffects() {
+        return callsVolatileRoutines() || bound.called().unbatchable();
+    }
+
+    /// For a query whose reader runs other statements between its rows.
+    StatementResult runBesideWrites(@Nullable Object[] parameters) {
+        return run(start(parameters, true), SOME_ROWS);
     }
 
     StatementResult run(Execution execution) {
@@ -198,6 +208,10 @@ final class RowPlan implements Plan {
     }
 
     Execution start(@Nullable Object[] parameters) {
+        return start(parameters, callsVolatileRoutines());
+    }
+
+    private Execution start(@Nullable Object[] parameters, boolean othersMayWrite) {
         if (!onlyReads() && !bound.writesOnlyTemporaryTables())
             context.requireReadWrite(
                     body instanceof Writing(DmlPlan plan)
@@ -205,7 +219,7 @@ final class RowPlan implements Plan {
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
         for (int oid : bound.namedOids()) context.access().requireUsageFor(oid);
         if (!onlyReads()) context.allowStaging();
-        if (callsVolatileRoutines()) {
+        if (othersMayWrite) {
             context.view().freeze(context.memory());
             context.useRows(bound.modifications().searchedTargets());
             if (bound.called().stableRoutines()) context.view().mayReadAnyTable();

@@ -97,6 +97,11 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         return standardBodyOid;
     }
 
+    /// Whether the running routine cannot end the transaction.
+    boolean isAtomic() {
+        return atomicCalls > 0 || context.state().isInBlock();
+    }
+
     boolean isRunning() {
         return !frames.isEmpty();
     }
@@ -462,7 +467,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     @Override
     public void endTransaction(boolean commit, boolean chain) {
         TransactionState state = context.state();
-        if (atomicCalls > 0 || state.isInBlock())
+        if (isAtomic())
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
         if (subtransactions > 0)
@@ -484,6 +489,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
             settings.set(Setting.TRANSACTION_READ_ONLY.sqlName(), readOnly, true);
         }
         var _ = state.start(StatementRunner.Mode.ONE_OF_SEVERAL).beginStatement(false);
+        context.transaction().allowRestart(false);
     }
 
     @Override

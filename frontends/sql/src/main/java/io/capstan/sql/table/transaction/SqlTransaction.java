@@ -116,6 +116,7 @@ public final class SqlTransaction {
 
     public long exportSnapshot() {
         var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+        store.freshness().settle();
         return store.exportSnapshot();
     }
 
