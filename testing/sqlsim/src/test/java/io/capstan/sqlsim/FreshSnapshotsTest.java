@@ -77,8 +77,29 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
         assertThat(
                         roundsOf(
                                 """
-                                do $$begin commit; execute 'explain analyze select from t where id = 900'; end$$"""))
+                                do $$begin commit; execute 'explain analyze select from t where id = 900'; end$$\
+                                """))
                 .isOne();
+    }
+
+    @Test
+    void aProcedureThatHasCommittedOpensACursorAfterAnotherSessionsSchemaChange() {
+        SqlConnection other = connect(2);
+        other.process()
+                .startThread(
+                        0,
+                        () -> {
+                            other.process().sleep(500);
+                            other.execute("create table unrelated (id int primary key)");
+                        },
+                        () -> {});
+
+        run(
+                app,
+                """
+                do $$declare c cursor for select n from t; slept text;
+                begin commit; slept = pg_sleep(2); open c; end$$\
+                """);
     }
 
     @Test

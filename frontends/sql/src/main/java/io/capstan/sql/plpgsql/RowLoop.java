@@ -8,8 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// FOR over the rows of a query. The body's own changes do not show in them.
-record RowLoop(Jump.Label label, RowSource source, Destination destination, Step body, LoopRows.Traits traits) implements Step {
-    private static final List<String> BEFORE_STATEMENT = List.of(";", "loop", "then", "else", "begin");
+record RowLoop(
+        Jump.Label label,
+        RowSource source,
+        Destination destination,
+        Step body,
+        LoopRows.Traits traits)
+        implements Step {
+    private static final List<String> BEFORE_STATEMENT =
+            List.of(";", "loop", "then", "else", "begin");
 
     /// Judges the statements from the mark to the present token by their first words.
     static LoopRows.Traits traitsSince(int mark, Source in) {
@@ -36,7 +43,11 @@ record RowLoop(Jump.Label label, RowSource source, Destination destination, Step
         var memory = call.session().memory().newShare();
         try {
             @Nullable Jump[] jump = new Jump[1];
-            var rows = new LoopRows(new RowList(memory), traits, (cursor, rowType) -> jump[0] = rounds(call, cursor, rowType));
+            var rows =
+                    new LoopRows(
+                            new RowList(memory),
+                            traits,
+                            (cursor, rowType) -> jump[0] = rounds(call, cursor, rowType));
             rows.finish(source.query(call, rows));
             return label.leave(jump[0]);
         } finally {

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.routine.LoopRows;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.ddl.DdlStatements;
@@ -9,6 +8,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.routine.EmbeddedStatement;
 import io.capstan.sql.routine.Frame;
+import io.capstan.sql.routine.LoopRows;
 import io.capstan.sql.routine.RoutineSession;
 import io.capstan.sql.routine.StatementNames;
 import io.capstan.sql.store.KvException;
@@ -103,7 +103,10 @@ final class NestedStatements {
         context.transaction().beginNestedStatement();
         if (syntax instanceof Query || syntax instanceof Dml)
             return repeat(statement, frame, maxRows, rows);
-        RoutineSession.Outcome outcome = attempt(statement, frame, maxRows, rows);
+        RoutineSession.Outcome outcome =
+                syntax instanceof Command.DeclareCursor
+                        ? repeat(statement, frame, maxRows, rows)
+                        : attempt(statement, frame, maxRows, rows);
         context.accounting().chargeCursors();
         return outcome;
     }
@@ -178,8 +181,11 @@ final class NestedStatements {
         Plan plan = plan(statement, frame);
         SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
         try {
-            if (rows instanceof LoopRows loop && plan instanceof RowPlan query && new LoopQueries(context, held).run(query, frame, loop))
-                return new RoutineSession.Outcome(rowType(query.columns().orElseThrow()), 0, List.of());
+            if (rows instanceof LoopRows loop
+                    && plan instanceof RowPlan query
+                    && new LoopQueries(context, held).run(query, frame, loop))
+                return new RoutineSession.Outcome(
+                        rowType(query.columns().orElseThrow()), 0, List.of());
             StatementResult result =
                     plan instanceof RowPlan query
                             ? query.run(frame.values(), maxRows)
