@@ -12,6 +12,7 @@ import io.capstan.sql.routine.RoutineSession;
 import io.capstan.sql.routine.Variable;
 import io.capstan.sql.routine.VariableScope;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,11 @@ record CursorVariable(Variable variable) {
                     rows.isEmpty() ? null : rows.getFirst(),
                     Objects.requireNonNull(outcome.rowType()));
         return outcome.count();
+    }
+
+    /// Adds the unread rows to `rows`, and returns their type.
+    SqlType fetchAll(Activation call, List<@Nullable Object[]> rows) {
+        return RowSource.of(statement("FETCH ALL FROM", call)).query(call, rows);
     }
 
     void close(Activation call) {

@@ -157,12 +157,14 @@ record Loops(Compilation unit, Source in, Jump.Label label) {
             var _ = open.run(call);
             Jump jump = null;
             boolean found = false;
-            while (!own.ends(jump) && cursor.fetch(call, "FETCH NEXT", destination) > 0) {
-                call.step();
-                found = true;
-                jump = body.run(call);
+            try (var rows = new LoopCursor(cursor, call)) {
+                while (!own.ends(jump) && rows.fetch(destination)) {
+                    call.step();
+                    found = true;
+                    jump = body.run(call);
+                }
+                rows.closeCursor();
             }
-            cursor.close(call);
             call.set(cursor.variable(), nameBefore);
             call.setFound(found);
             return own.leave(jump);
@@ -236,9 +238,7 @@ record Loops(Compilation unit, Source in, Jump.Label label) {
         for (int at = 0; at < array.size(); at += size)
             slices.add(
                     new ArrayValue(
-                            shape,
-                            new ArrayList<@Nullable Object>(
-                                    array.elements().subList(at, at + size))));
+                            shape, new ArrayList<>(array.elements().subList(at, at + size))));
         return slices;
     }
 }

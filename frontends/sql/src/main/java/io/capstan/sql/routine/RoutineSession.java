@@ -61,6 +61,9 @@ public interface RoutineSession {
     /// Ends the transaction and begins the next one.
     void endTransaction(boolean commit, boolean chain);
 
+    /// Runs `work` before each [#endTransaction], until the result is run.
+    Runnable beforeTransactionEnds(Runnable work);
+
     void notice(Notice notice);
 
     /// Null if there is no such setting.

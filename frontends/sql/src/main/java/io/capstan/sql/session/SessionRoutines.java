@@ -71,6 +71,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private final HeldInserts held;
     private final CompiledRoutines compiled = new CompiledRoutines();
     private final StackGuard stack = new StackGuard();
+    private final List<Runnable> beforeEnd = new ArrayList<>();
     private final List<Frame> frames = new ArrayList<>();
 
     /// The running calls that rule out COMMIT: all but DO and plain procedures in PL/pgSQL.
@@ -475,6 +476,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                     SqlState.INVALID_TRANSACTION_TERMINATION,
                     "cannot %s while a subtransaction is active",
                     commit ? "commit" : "roll back");
+        List.copyOf(beforeEnd).forEach(Runnable::run);
         held.write();
         held.forgetPlans();
         Settings settings = context.settings();
@@ -490,6 +492,12 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         }
         var _ = state.start(StatementRunner.Mode.ONE_OF_SEVERAL).beginStatement(false);
         context.transaction().allowRestart(false);
+    }
+
+    @Override
+    public Runnable beforeTransactionEnds(Runnable work) {
+        beforeEnd.add(work);
+        return () -> beforeEnd.remove(work);
     }
 
     @Override

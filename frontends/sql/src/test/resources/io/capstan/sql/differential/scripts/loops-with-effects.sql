@@ -31,3 +31,8 @@ select locking() from jobs where id < 3;
 -- A locking cursor keeps the variables of its OPEN.
 do $$declare c refcursor; v int = 1; got int; begin open c for select id + v from jobs where n >= v order by id for update; v = 100; fetch c into got; fetch c into got; insert into seen values ('cursor', got); end$$;
 select * from seen order by 1, 2;
+-- A loop over a cursor outlasts its transaction.
+create procedure save() language plpgsql as 'begin commit; end';
+do $$declare c cursor for select id from jobs where id < 6 order by id; begin for r in c loop insert into made values (r.id * 10); if r.id % 2 = 0 then commit; else rollback; end if; end loop; end$$;
+do $$declare c cursor for select id from jobs where id < 4 order by id for update; begin for i in 1..2 loop for r in c loop insert into made values (r.id * 100); call save(); end loop; end loop; end$$;
+select * from made order by 1;
