@@ -110,6 +110,22 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aTimeoutWhileALeaderIsMissingPassesABlockWithHandlers() {
+        run(app, "create table alone (id int primary key) with (replicas = 1, shards = 6)");
+        world.node(3).switchOff();
+        pass(5);
+        String block =
+                """
+                do $$begin perform from alone where id in (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
+                exception when division_by_zero then null; end$$\
+                """;
+
+        assertThatThrownBy(() -> run(app, "set statement_timeout = 200", block))
+                .hasMessageContaining("statement timeout");
+        assertThat(run(app, "select n from t where id = 1")).containsExactly(1L);
+    }
+
+    @Test
     void aShardWithoutALeaderFailsNoStatementThatDoesNotReadIt() {
         run(app, "create table alone (id int primary key) with (replicas = 1, shards = 6)");
         world.node(3).switchOff();

@@ -460,9 +460,18 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
             subtransactions--;
             names = null;
             if (caught != null) held.forgetPlans();
-            state.endSubtransaction(SUBTRANSACTION, caught != null);
+            endSubtransaction(caught);
         }
         return caught;
+    }
+
+    private void endSubtransaction(@Nullable SqlException caught) {
+        try {
+            context.state().endSubtransaction(SUBTRANSACTION, caught != null);
+        } catch (KvException failure) {
+            // A cancelled wait for a leader has ended the whole transaction.
+            throw caught != null && caught.state() == SqlState.QUERY_CANCELED ? caught : failure;
+        }
     }
 
     @Override
