@@ -66,6 +66,8 @@ public final class AsyncResult<T> {
     }
 
     public <U> AsyncResult<U> then(Function<T, AsyncResult<U>> next) {
+        T known = value;
+        if (known != null) return from(() -> next.apply(known));
         AsyncResult<U> result = new AsyncResult<>();
         whenDone(
                 found -> from(() -> next.apply(found)).whenDone(result::complete, result::fail),
@@ -75,7 +77,8 @@ public final class AsyncResult<T> {
 
     public <U> AsyncResult<U> map(Function<T, U> next) {
         AsyncResult<U> result = new AsyncResult<>();
-        whenDone(found -> result.completeWith(next, found), result::fail);
+        if (value != null) result.completeWith(next, value);
+        else whenDone(found -> result.completeWith(next, found), result::fail);
         return result;
     }
 

@@ -187,9 +187,9 @@ final class TransactionReads {
     AsyncResult<LockedRows> fetch(
             TableBuffer table, Collection<Bytes> keys, Optional<Locking> locking) {
         LockedRows found = new LockedRows(new LinkedHashMap<>(), new ArrayList<>());
+        if (keys.isEmpty()) return AsyncResult.of(found);
         TreeSet<Bytes> missing = new TreeSet<>(keys);
         return AsyncResult.repeat(() -> {
-            if (missing.isEmpty()) return AsyncResult.of(Optional.of(found));
             List<Bytes> asked = takeBatch(missing);
             return read(
                             table,
@@ -203,7 +203,7 @@ final class TransactionReads {
                                     if (!missing.contains(key) && !read.skipped().contains(key))
                                         remember(table, key, found.rows().get(key));
                             })
-                    .map(unused -> Optional.empty());
+                    .map(unused -> missing.isEmpty() ? Optional.of(found) : Optional.empty());
         });
     }
 
@@ -223,6 +223,11 @@ final class TransactionReads {
     }
 
     static List<Bytes> takeBatch(SortedSet<Bytes> keys) {
+        if (keys.size() <= Command.MAX_PARTS) {
+            List<Bytes> all = List.copyOf(keys);
+            keys.clear();
+            return all;
+        }
         List<Bytes> batch = new ArrayList<>();
         while (!keys.isEmpty() && batch.size() < Command.MAX_PARTS) batch.add(keys.removeFirst());
         return batch;

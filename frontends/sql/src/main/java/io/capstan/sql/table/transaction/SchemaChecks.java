@@ -115,6 +115,7 @@ final class SchemaChecks {
 
     /// Those of them that no read has verified yet.
     List<TableVersionRow> unverified() {
+        if (verified.containsAll(written)) return List.of();
         return written.stream().filter(row -> !verified.contains(row)).toList();
     }
 
@@ -228,13 +229,9 @@ final class SchemaChecks {
             if (!verified.contains(row) && !isLocked(row)) row.expect(store);
         if (!inBlock || !mayGuess) return;
         trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
-        guessed =
-                database.recentlyWritten().stream()
-                        .filter(row ->
-                                row.isCurrentIn(catalog)
-                                        && !written.contains(row)
-                                        && !isLocked(row))
-                        .toList();
+        guessed = new ArrayList<>(database.recentlyWritten());
+        guessed.removeIf(
+                row -> written.contains(row) || isLocked(row) || !row.isCurrentIn(catalog));
         guessed.forEach(row -> row.expect(store));
     }
 
@@ -257,8 +254,13 @@ final class SchemaChecks {
         written.forEach(database::noteWritten);
         if (verifiedByCommit != null) expectCatalog(verifiedByCommit);
         List<TableVersionRow> all = new ArrayList<>();
-        for (TableVersionRow row :
-                Stream.concat(written.stream(), readSerializably.stream()).distinct().toList()) {
+        List<TableVersionRow> used =
+                readSerializably.isEmpty()
+                        ? written
+                        : Stream.concat(written.stream(), readSerializably.stream())
+                                .distinct()
+                                .toList();
+        for (TableVersionRow row : used) {
             TableLockMode held = locks.mode(row.tableOid());
             if (held == null) all.add(row);
             else locks.fences().requireVersion(row, held, store);

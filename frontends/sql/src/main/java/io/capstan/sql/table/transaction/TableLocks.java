@@ -9,6 +9,7 @@ import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -280,6 +281,6 @@ public final class TableLocks {
         held.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
         shared.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
         if (awaited != null) all.add(awaited);
-        entries = List.copyOf(all);
+        entries = Collections.unmodifiableList(all);
     }
 }
