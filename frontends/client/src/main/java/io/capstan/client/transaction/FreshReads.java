@@ -144,13 +144,13 @@ final class FreshReads {
         if (!reads.isReadCommitted()) return reads.moveSnapshot(time);
         if (uncertainty.isSettled()) throw TransactionFailure.staleSnapshot();
         AsyncResult<Nothing> all = AsyncResult.done();
-        for (Uncertainty.Check earlier : uncertainty.reads())
+        for (Uncertainty.EarlierRead earlier : uncertainty.reads())
             all = all.together(requireSame(earlier, time));
         return all.then(unused -> reads.moveSnapshot(time));
     }
 
-    private AsyncResult<Nothing> requireSame(Uncertainty.Check earlier, HybridTime time) {
-        return reads.isSameAt(time, earlier.table(), earlier.rows())
+    private AsyncResult<Nothing> requireSame(Uncertainty.EarlierRead earlier, HybridTime time) {
+        return reads.isSameAt(time, earlier.table(), earlier.asRecheck())
                 .map(isSame -> {
                     if (!isSame) throw TransactionFailure.staleSnapshot();
                     return Nothing.NOTHING;

@@ -199,6 +199,7 @@ final class TransactionReads {
                                 read.rows().forEach(row -> found.rows().put(row.key(), row));
                                 found.skipped().addAll(read.skipped());
                                 missing.addAll(read.unread());
+                                if (options.readOnly() && !checksPages()) return;
                                 for (Bytes key : asked)
                                     if (!missing.contains(key) && !read.skipped().contains(key))
                                         remember(table, key, found.rows().get(key));

@@ -2,6 +2,7 @@ package io.capstan.client.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult.RowsRead;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
@@ -19,11 +20,19 @@ final class Uncertainty {
     /// Before a further read the snapshot is settled, which bounds the work that a restart repeats.
     private static final int MAX_READS = 16;
 
-    /// One request, in the form in which it is checked again.
-    record Check(TableId table, RowsToRead.Recheck rows) {}
+    /// The same once the kept rows have this size.
+    private static final long MAX_BYTES = 1 << 20;
+
+    /// One request with its answer.
+    record EarlierRead(TableId table, RowsToRead target, RowsRead answer) {
+        RowsToRead.Recheck asRecheck() {
+            return recheckOf(target, answer);
+        }
+    }
 
     private final List<TableId> freshTables = new ArrayList<>(1);
-    private final List<Check> reads = new ArrayList<>(0);
+    private final List<EarlierRead> reads = new ArrayList<>(0);
+    private long bytes;
     private boolean isSettled;
 
     boolean isSettled() {
@@ -31,7 +40,7 @@ final class Uncertainty {
     }
 
     boolean isFull() {
-        return reads.size() >= MAX_READS;
+        return reads.size() >= MAX_READS || bytes >= MAX_BYTES;
     }
 
     /// Whether the time is known to include all earlier commits to the table.
@@ -50,10 +59,12 @@ final class Uncertainty {
     }
 
     void remember(TableId table, RowsToRead target, RowsRead answer) {
-        if (!isSettled) reads.add(new Check(table, recheckOf(target, answer)));
+        if (isSettled) return;
+        reads.add(new EarlierRead(table, target, answer));
+        for (Row row : answer.rows()) bytes += row.key().length() + row.value().length();
     }
 
-    List<Check> reads() {
+    List<EarlierRead> reads() {
         return List.copyOf(reads);
     }
 
