@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.LockedRows;
@@ -140,7 +141,14 @@ final class ClusterTransaction implements KvTransaction {
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
         staging.makeRoom(keyspace, keys.size());
-        return valuesOf(keys, suspendable(() -> verifyAndRead(keyspace, keys)));
+        // Not through `suspendable`: a suspension pays for every frame that it leaves.
+        try {
+            Map<Bytes, Row> rows = verifyAndRead(keyspace, keys);
+            waiter.forgetSuspended();
+            return valuesOf(keys, rows);
+        } catch (CapstanException failure) {
+            throw keyspaces.translate(failure);
+        }
     }
 
     /// The engine reads the key that never exists only to verify what it expects. The shard that it

@@ -253,9 +253,13 @@ public final class Keyspaces {
         try {
             return requests.get();
         } catch (CapstanException failure) {
-            if (has(failure, ErrorCode.UNKNOWN_TABLE)) forget();
-            throw StoreFailures.translate(failure);
+            throw translate(failure);
         }
+    }
+
+    KvException translate(CapstanException failure) {
+        if (has(failure, ErrorCode.UNKNOWN_TABLE)) forget();
+        return StoreFailures.translate(failure);
     }
 
     /// [#call] without a result.

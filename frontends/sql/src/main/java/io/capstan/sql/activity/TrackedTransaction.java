@@ -191,7 +191,8 @@ final class TrackedTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
-        return read(() -> store.getAll(keyspace, keys));
+        expected = new KeyLog();
+        return store.getAll(keyspace, keys);
     }
 
     @Override
