@@ -3,7 +3,6 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.SnapshotFreshness;
 import io.capstan.core.id.TableId;
-import io.capstan.etcd.call.Method;
 import io.capstan.sql.store.KvFreshness;
 import java.util.List;
 import java.util.function.Supplier;
