@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.VersionCopy;
@@ -33,6 +32,6 @@ final class DroppingWrites {
         return VersionCopy.isOriginal(key)
                 || key.equals(StorageKeys.NEXT_ID)
                 || key.equals(StorageKeys.MERGEABLE_VERSIONS)
-                || key.equals(StorageCleaner.EPOCH);
+                || key.equals(StorageKeys.CLEANER_EPOCH);
     }
 }

@@ -26,7 +26,10 @@ final class StoreErrors {
                 failure instanceof KvException store
                         ? new KvException(
                                 store.kind(),
-                                StoredTableNames.replaceIn(store.getMessage(), database))
+                                StoredTableNames.replaceIn(
+                                        store.getMessage(),
+                                        database.name(),
+                                        database.cachedCatalog()))
                         : failure);
     }
 

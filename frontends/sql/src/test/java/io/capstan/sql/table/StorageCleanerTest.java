@@ -123,7 +123,7 @@ class StorageCleanerTest {
         store.beforeNextCommit(() -> {
             rows().forEach(row -> store.delete(KEYSPACE, row.key(), null));
             saved.stream()
-                    .filter(row -> !row.key().equals(StorageCleaner.EPOCH))
+                    .filter(row -> !row.key().equals(StorageKeys.CLEANER_EPOCH))
                     .forEach(row -> store.put(KEYSPACE, row.key(), row.value(), null));
         });
     }

@@ -36,7 +36,7 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
         if (present.catalog().version() == 0) present.catalog().entries().forEach(this::writeEntry);
         for (TableDefinition table : present.catalog().tables())
             writeVersionRow(table, Bytes.ofLong(version()));
-        write(StorageCleaner.EPOCH, null);
+        write(StorageKeys.CLEANER_EPOCH, null);
         return mark(present.stage() == Stage.OVERWRITING ? Stage.OVERWRITING : Stage.CLOSED);
     }
 
@@ -76,12 +76,13 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
                     if (used.contains(keyspace))
                         write(StorageKeys.garbage(id), Bytes.utf8(keyspace));
                 });
-        unusedUntilMicros.forEach((keyspace, micros) ->
-                write(StorageCleaner.retired(keyspace), Bytes.ofLong(micros)));
+        unusedUntilMicros.forEach(
+                (keyspace, micros) -> write(StorageKeys.retired(keyspace), Bytes.ofLong(micros)));
         write(StorageKeys.SETTINGS, saved.row(StorageKeys.SETTINGS));
-        for (StoredStatistics.Part part : StoredStatistics.Part.values()) {
-            present.rows(part.prefix()).keySet().forEach(key -> write(key, null));
-            saved.rows(part.prefix()).forEach(this::write);
+        for (Bytes prefix :
+                List.of(StorageKeys.STATISTICS_SUMMARIES, StorageKeys.COLUMN_STATISTICS)) {
+            present.rows(prefix).keySet().forEach(key -> write(key, null));
+            saved.rows(prefix).forEach(this::write);
         }
         Bytes savedId = saved.row(StorageKeys.NEXT_ID);
         Bytes presentId = present.row(StorageKeys.NEXT_ID);
@@ -116,7 +117,7 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
     }
 
     private void deleteGarbageRecords() {
-        for (Bytes prefix : List.of(StorageKeys.GARBAGE, StorageCleaner.RETIRED))
+        for (Bytes prefix : List.of(StorageKeys.GARBAGE, StorageKeys.RETIRED))
             present.rows(prefix).keySet().forEach(key -> write(key, null));
     }
 

@@ -5,14 +5,17 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -184,12 +187,11 @@ public final class Database {
     SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
         if (versionRow == null) return SqlCatalog.INITIAL;
         SqlCatalog cached = cachedCatalog();
-        if (cached.version() == version(versionRow)) return cached;
+        if (cached.version() == StoredCatalog.version(versionRow)) return cached;
         KvScan scan =
                 KvScan.ofPrefix(keyspace, StorageKeys.CATALOG_ENTRIES, KvCursor.MAX_PAGE_ROWS);
-        List<CatalogEntry> entries =
-                StoredCatalog.entries(new KvCursor(transaction::scan, scan).readAll(), this);
-        var catalog = new SqlCatalog(version(versionRow), entries);
+        List<CatalogEntry> entries = definitions(new KvCursor(transaction::scan, scan).readAll());
+        var catalog = new SqlCatalog(StoredCatalog.version(versionRow), entries);
         cache.offer(name, catalog);
         return catalog;
     }
@@ -210,10 +212,6 @@ public final class Database {
 
     void forgetWritten() {
         recentlyWritten.clear();
-    }
-
-    static long version(@Nullable Bytes versionRow) {
-        return versionRow == null ? 0 : versionRow.longAt(0);
     }
 
     /// Versions follow the clock, so a database that is dropped and created again does not repeat a
@@ -290,5 +288,17 @@ public final class Database {
     private record LockTimeout(long lockTimeoutMillis) implements WaitLimit {
         @Override
         public void check() {}
+    }
+
+    /// The definitions among the rows that a session has found in the place of the entries.
+    private List<CatalogEntry> definitions(List<KvPage.Entry> rows) {
+        List<CatalogEntry> entries = new ArrayList<>();
+        for (KvPage.Entry row : rows) {
+            if (row.key().equals(StoredCatalog.RESTORE_MARK))
+                throw StoredCatalog.beingRestored(name);
+            if (StoredCatalog.isEntry(row.key())) entries.add(CatalogCodec.decode(row.value()));
+            else DatabaseRename.requireOwnName(this, row.value());
+        }
+        return entries;
     }
 }

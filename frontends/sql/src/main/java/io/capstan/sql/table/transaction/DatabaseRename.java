@@ -98,7 +98,7 @@ public final class DatabaseRename {
                                 main,
                                 StorageKeys.garbage(id),
                                 Bytes.utf8(newMain + KeyspaceNames.suffix(keyspace))));
-        transaction.delete(main, StorageCleaner.EPOCH);
+        transaction.delete(main, StorageKeys.CLEANER_EPOCH);
         transaction.put(main, StoredCatalog.NAME, StoredCatalog.nameRow(name));
         transaction.put(main, StorageKeys.CATALOG_VERSION, Bytes.ofLong(version));
     }

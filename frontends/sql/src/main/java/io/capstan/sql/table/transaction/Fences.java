@@ -112,7 +112,7 @@ final class Fences {
                         separate -> {
                             Bytes found = row.lock(separate, LockMode.EXCLUSIVE);
                             if (blocks(found, held))
-                                row.write(separate, Bytes.ofLong(Database.version(found)));
+                                row.write(separate, Bytes.ofLong(StoredCatalog.version(found)));
                         })) throw SchemaChange.conflict();
         withoutStaleFence.add(row.tableOid());
     }

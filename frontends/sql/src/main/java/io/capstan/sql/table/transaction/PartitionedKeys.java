@@ -44,7 +44,7 @@ public final class PartitionedKeys {
                 : Optional.of(FORMATS.get(number - 1));
     }
 
-    static Optional<PartitionFormat> formatOf(String keyspace, Bytes key) {
+    public static Optional<PartitionFormat> formatOf(String keyspace, Bytes key) {
         return key.length() < ID_BYTES ? Optional.empty() : formatOf(keyspace, key.intAt(0));
     }
 
@@ -65,7 +65,7 @@ public final class PartitionedKeys {
     }
 
     /// Also for a bound that ends within its first value.
-    static Bytes stored(String keyspace, Bytes key) {
+    public static Bytes stored(String keyspace, Bytes key) {
         PartitionFormat format = formatOf(keyspace, key).orElse(null);
         if (format == null) return key;
         Bytes values = key.slice(ID_BYTES, key.length());
@@ -101,7 +101,7 @@ public final class PartitionedKeys {
     }
 
     /// The start of the partition that has this stored key.
-    static Optional<Bytes> partitionOf(Bytes stored) {
+    public static Optional<Bytes> partitionOf(Bytes stored) {
         int index = stored.isEmpty() ? -1 : (stored.at(0) & 0xff) - FIRST_HEAD;
         if (index < 0 || index >= FORMATS.size()) return Optional.empty();
         return FORMATS.get(index)

@@ -182,8 +182,8 @@ public final class SchemaChange {
     /// Buffers the writes that publish `edited`, and returns the catalog that they store.
     SqlCatalog publish(SqlCatalog edited) {
         Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
-        unused.putAll(storageOf(base));
-        for (int id : storageOf(edited).keySet()) {
+        unused.putAll(StoredCatalog.storageOf(base));
+        for (int id : StoredCatalog.storageOf(edited).keySet()) {
             unused.remove(id);
             if (recordedAsGarbage.contains(id)) deleteGarbage(id);
         }
@@ -206,15 +206,6 @@ public final class SchemaChange {
                 .filter(row -> row.keyspace().equals(database.keyspace()))
                 .map(TableVersionRow::key)
                 .toList();
-    }
-
-    /// The keyspace of every storage id in use.
-    static Map<Integer, String> storageOf(SqlCatalog catalog) {
-        Map<Integer, String> storage = new LinkedHashMap<>();
-        for (TableDefinition table : catalog.tables()) {
-            table.storageIds().forEach(id -> storage.put(id, table.storage().keyspace().name()));
-        }
-        return storage;
     }
 
     static KvException conflict() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record SequenceCounter(long lastValue, boolean called) {
     private static final int FORMAT = 1;
 
-    static SequenceCounter decode(SequenceDefinition sequence, @Nullable Bytes stored) {
+    public static SequenceCounter decode(SequenceDefinition sequence, @Nullable Bytes stored) {
         if (stored == null) return new SequenceCounter(sequence.firstValue(), false);
         var in = new WireReader(stored);
         if (in.u8() != FORMAT)
@@ -25,15 +25,15 @@ public record SequenceCounter(long lastValue, boolean called) {
         return new SequenceCounter(in.i64(), in.bool());
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         return new WireWriter().u8(FORMAT).i64(lastValue).bool(called).take();
     }
 
-    boolean isExhausted(SequenceDefinition.Options options) {
+    public boolean isExhausted(SequenceDefinition.Options options) {
         return called && !options.cycle() && valuesAfter(lastValue, options, 1) == 0;
     }
 
-    long nextValue(SequenceDefinition sequence) {
+    public long nextValue(SequenceDefinition sequence) {
         SequenceDefinition.Options options = sequence.options();
         if (!called) return lastValue;
         if (valuesAfter(lastValue, options, 1) == 1) return lastValue + options.increment();
@@ -48,7 +48,7 @@ public record SequenceCounter(long lastValue, boolean called) {
     }
 
     /// How many values follow `value` before the sequence ends or cycles, but at most `limit`.
-    static long valuesAfter(long value, SequenceDefinition.Options options, long limit) {
+    public static long valuesAfter(long value, SequenceDefinition.Options options, long limit) {
         long end = options.increment() > 0 ? options.max() : options.min();
         BigInteger steps =
                 BigInteger.valueOf(end)

@@ -502,7 +502,7 @@ public final class SqlTransaction {
                                 database.keyspace(),
                                 StorageKeys.CATALOG_VERSION,
                                 Consistency.EVENTUAL);
-        if (Database.version(version) > schema.committed().version()) verifyCatalog();
+        if (StoredCatalog.version(version) > schema.committed().version()) verifyCatalog();
         needsNoCatalogRead = true;
     }
 

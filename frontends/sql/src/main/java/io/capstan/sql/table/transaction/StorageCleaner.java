@@ -22,18 +22,11 @@ import java.util.function.Function;
 /// at any point, and several can run at once.
 ///
 /// Invariant: it deletes only while its claim holds, however long it was delayed. Only a restore
-/// makes claimed storage useful again, and a restore first deletes the [#EPOCH].
+/// makes claimed storage useful again, and a restore first deletes the [StorageKeys#CLEANER_EPOCH].
 ///
 /// The garbage record alone would not do. Say the cleaner claims storage 7 and pauses. A restore
 /// brings back an equal record, or a new database of that name records a 7 that it is loading.
 public final class StorageCleaner {
-    /// The catalog's version at the first claim since the database was created or restored. All
-    /// cleaners share it, so they do not stop each other.
-    public static final Bytes EPOCH = StorageKeys.prefix(0).concat(Bytes.utf8("c"));
-
-    /// With the suffix of a keyspace that a restore has left unused: until when it stays, so that
-    /// the restore can be undone.
-    static final Bytes RETIRED = StorageKeys.prefix(0).concat(Bytes.utf8("r"));
 
     /// With more records than this it reports no batches, and so is not slowed down: garbage must
     /// not grow faster than it is removed.
@@ -57,10 +50,6 @@ public final class StorageCleaner {
         String keyspace() {
             return record.value().utf8();
         }
-    }
-
-    static Bytes retired(String keyspace) {
-        return RETIRED.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));
     }
 
     /// Returns whether nothing is left for a later run.
@@ -94,14 +83,14 @@ public final class StorageCleaner {
     private boolean releaseRetired(KvTransaction transaction) {
         String main = database.keyspace();
         boolean allDue = true;
-        for (KvPage.Entry row : firstPage(transaction, RETIRED)) {
+        for (KvPage.Entry row : firstPage(transaction, StorageKeys.RETIRED)) {
             boolean isDue = row.value().longAt(0) <= database.unixMicros();
             allDue &= isDue;
             if (!isDue) continue;
             Bytes locked = transaction.lock(main, row.key(), KvTransaction.LockMode.EXCLUSIVE);
             if (locked == null || !locked.equals(row.value())) continue;
             transaction.delete(main, row.key());
-            Bytes suffix = row.key().slice(RETIRED.length(), row.key().length());
+            Bytes suffix = row.key().slice(StorageKeys.RETIRED.length(), row.key().length());
             transaction.put(
                     main, StorageKeys.garbage(database.newId()), Bytes.utf8(main).concat(suffix));
         }
@@ -109,7 +98,7 @@ public final class StorageCleaner {
     }
 
     private void remove(Garbage garbage) {
-        Map<Integer, String> used = SchemaChange.storageOf(garbage.catalog());
+        Map<Integer, String> used = StoredCatalog.storageOf(garbage.catalog());
         for (KvPage.Entry record : garbage.records()) {
             var claim = new Claim(record, garbage.epoch());
             String keyspace = claim.keyspace();
@@ -143,13 +132,15 @@ public final class StorageCleaner {
         transaction.beginStatement();
         SqlCatalog catalog = database.readCatalog(transaction, version);
         SqlCatalog raised = CatalogDifference.write(database, transaction, catalog, catalog);
-        var rows = transaction.getAll(database.keyspace(), List.of(EPOCH, LoadHeartbeat.KEY));
+        var rows =
+                transaction.getAll(
+                        database.keyspace(), List.of(StorageKeys.CLEANER_EPOCH, LoadHeartbeat.KEY));
         if (inBackground && LoadHeartbeat.isRecent(rows.getLast(), database.unixMicros()))
             throw new KvException(KvException.Kind.LOCK_NOT_AVAILABLE, "a load is running");
         Bytes epoch = rows.getFirst();
         if (epoch == null) {
             epoch = Bytes.ofLong(raised.version());
-            transaction.put(database.keyspace(), EPOCH, epoch);
+            transaction.put(database.keyspace(), StorageKeys.CLEANER_EPOCH, epoch);
         }
         return new Garbage(records(transaction), raised, epoch);
     }
@@ -192,7 +183,10 @@ public final class StorageCleaner {
         return store.pin(claim.keyspace())
                 .filter(_ ->
                         Objects.equals(
-                                store.get(database.keyspace(), EPOCH, Consistency.LINEARIZABLE),
+                                store.get(
+                                        database.keyspace(),
+                                        StorageKeys.CLEANER_EPOCH,
+                                        Consistency.LINEARIZABLE),
                                 claim.epoch()));
     }
 
@@ -208,9 +202,9 @@ public final class StorageCleaner {
     private boolean requireHeld(Claim claim, KvTransaction transaction) {
         KvPage.Entry record = claim.record();
         if (!transaction
-                .getAll(database.keyspace(), List.of(EPOCH, record.key()))
+                .getAll(database.keyspace(), List.of(StorageKeys.CLEANER_EPOCH, record.key()))
                 .equals(List.of(claim.epoch(), record.value()))) return false;
-        transaction.expect(database.keyspace(), EPOCH, claim.epoch());
+        transaction.expect(database.keyspace(), StorageKeys.CLEANER_EPOCH, claim.epoch());
         return true;
     }
 }

@@ -12,7 +12,7 @@ public final class StorageKeys {
     public static final Bytes CATALOG_ENTRIES = internal('e');
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes GARBAGE = internal('g');
-    static final Bytes TRANSACTION_NUMBER = internal('y');
+    public static final Bytes TRANSACTION_NUMBER = internal('y');
 
     /// See [CatalogLock]. Is only locked, never written.
     public static final Bytes SCHEMA_GATE = tableLock(0, 0);
@@ -20,25 +20,37 @@ public final class StorageKeys {
     /// See [CatalogLock].
     public static final Bytes MERGEABLE_VERSIONS = internal('j');
 
-    static final Bytes SETTINGS = internal('p');
-    static final Bytes STATISTICS_SUMMARIES = internal('a');
-    static final Bytes COLUMN_STATISTICS = internal('d');
+    public static final Bytes SETTINGS = internal('p');
+    public static final Bytes STATISTICS_SUMMARIES = internal('a');
+    public static final Bytes COLUMN_STATISTICS = internal('d');
     static final Bytes TABLE_VERSIONS = internal('t');
     static final Bytes COPY_LISTS = internal('x');
     private static final Bytes SEQUENCE_COUNTERS = internal('s');
 
+    /// The catalog's version at the first claim since the database was created or restored. All
+    /// cleaners share it, so they do not stop each other.
+    public static final Bytes CLEANER_EPOCH = prefix(0).concat(Bytes.utf8("c"));
+
+    /// With the suffix of a keyspace that a restore has left unused: until when it stays, so that
+    /// the restore can be undone.
+    public static final Bytes RETIRED = prefix(0).concat(Bytes.utf8("r"));
+
     private StorageKeys() {}
+
+    static Bytes retired(String keyspace) {
+        return RETIRED.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));
+    }
 
     public static Bytes prefix(int storageId) {
         return new WireWriter(PREFIX_BYTES).i32(storageId).take();
     }
 
-    static Bytes catalogEntry(int oid) {
+    public static Bytes catalogEntry(int oid) {
         return CATALOG_ENTRIES.concat(prefix(oid));
     }
 
     /// Its value is the name of the keyspace that holds the rows to remove.
-    static Bytes garbage(int storageId) {
+    public static Bytes garbage(int storageId) {
         return GARBAGE.concat(prefix(storageId));
     }
 
@@ -49,30 +61,30 @@ public final class StorageKeys {
     }
 
     /// See [KeyMoves]. It is in the keyspace of the rows.
-    static Bytes keyMoves(int number) {
+    public static Bytes keyMoves(int number) {
         return internal('m').concat(prefix(number));
     }
 
-    static Bytes sequenceCounter(int counterId) {
+    public static Bytes sequenceCounter(int counterId) {
         return SEQUENCE_COUNTERS.concat(prefix(counterId));
     }
 
     /// Is only locked, never written.
-    static Bytes advisoryLock(Bytes name) {
+    public static Bytes advisoryLock(Bytes name) {
         return internal('l').concat(name);
     }
 
     /// One of the keys that make up a table lock. Is only locked, never written.
-    static Bytes tableLock(int oid, int number) {
+    public static Bytes tableLock(int oid, int number) {
         return internal('k').concat(new WireWriter().i32(oid).u8(number).take());
     }
 
     /// Is only locked, by who gives an object this name.
-    static Bytes nameLock(String name) {
+    public static Bytes nameLock(String name) {
         return SCHEMA_GATE.concat(Bytes.utf8(name));
     }
 
-    static Bytes advisoryOwner(Bytes name) {
+    public static Bytes advisoryOwner(Bytes name) {
         return internal('o').concat(name);
     }
 

@@ -13,7 +13,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
-import io.capstan.sql.store.KvPage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +40,7 @@ public final class StoredCatalog {
     /// Until when the blocks of a restore can take effect.
     public static final Bytes WRITE_LEASE = PREFIX.concat(Bytes.utf8("w"));
 
-    static final Bytes NAME = StorageKeys.catalogEntry(0);
+    public static final Bytes NAME = StorageKeys.catalogEntry(0);
 
     /// No catalog entry begins with this byte.
     private static final int NO_ENTRY = 0xFF;
@@ -69,7 +68,7 @@ public final class StoredCatalog {
                 .forEach((key, value) -> {
                     if (isEntry(key)) entries.add(moved(CatalogCodec.decode(value), keyspace));
                 });
-        long version = Database.version(rows.get(StorageKeys.CATALOG_VERSION));
+        long version = version(rows.get(StorageKeys.CATALOG_VERSION));
         catalog = version == 0 ? SqlCatalog.INITIAL : new SqlCatalog(version, entries);
     }
 
@@ -87,7 +86,7 @@ public final class StoredCatalog {
         return !key.equals(RESTORE_MARK) && !key.equals(NAME);
     }
 
-    static CatalogEntry moved(CatalogEntry entry, String main) {
+    public static CatalogEntry moved(CatalogEntry entry, String main) {
         if (!(entry instanceof TableDefinition table)) return entry;
         TableStorage storage = table.storage();
         Keyspace old = storage.keyspace();
@@ -115,32 +114,21 @@ public final class StoredCatalog {
     }
 
     /// The catalog's version tells one restore from another.
-    static Bytes mark(Stage stage, long version) {
+    public static Bytes mark(Stage stage, long version) {
         return new WireWriter().u8(NO_ENTRY).bool(stage == Stage.CLOSED).i64(version).take();
     }
 
-    /// The definitions among the rows that a session has found in the place of the entries.
-    static List<CatalogEntry> entries(List<KvPage.Entry> rows, Database database) {
-        List<CatalogEntry> entries = new ArrayList<>();
-        for (KvPage.Entry row : rows) {
-            if (row.key().equals(RESTORE_MARK)) throw beingRestored(database.name());
-            if (isEntry(row.key())) entries.add(CatalogCodec.decode(row.value()));
-            else DatabaseRename.requireOwnName(database, row.value());
-        }
-        return entries;
-    }
-
-    static SqlException beingRestored(String database) {
+    public static SqlException beingRestored(String database) {
         return SqlErrors.of(
                         SqlState.CANNOT_CONNECT_NOW, "database \"%s\" is being restored", database)
                 .withHint("Wait until the restore ends. If it was interrupted, run it again.");
     }
 
-    static Bytes nameRow(String database) {
+    public static Bytes nameRow(String database) {
         return new WireWriter().u8(NO_ENTRY).raw(Bytes.utf8(database)).take();
     }
 
-    static String name(Bytes nameRow) {
+    public static String name(Bytes nameRow) {
         return nameRow.slice(1, nameRow.length()).utf8();
     }
 
@@ -164,7 +152,7 @@ public final class StoredCatalog {
 
     /// The main keyspace, and those of the tables.
     public Set<String> keyspaces() {
-        Set<String> names = new TreeSet<>(SchemaChange.storageOf(catalog).values());
+        Set<String> names = new TreeSet<>(storageOf(catalog).values());
         names.add(keyspace);
         return names;
     }
@@ -173,11 +161,11 @@ public final class StoredCatalog {
         return rows.get(StorageKeys.sequenceCounter(sequence.counterId()));
     }
 
-    @Nullable Bytes row(Bytes key) {
+    public @Nullable Bytes row(Bytes key) {
         return rows.get(key);
     }
 
-    SortedMap<Bytes, Bytes> rows(Bytes prefix) {
+    public SortedMap<Bytes, Bytes> rows(Bytes prefix) {
         return rows.subMap(prefix, prefix.prefixEnd());
     }
 
@@ -187,11 +175,9 @@ public final class StoredCatalog {
         catalog.entries().forEach(entry -> changed.remove(StorageKeys.catalogEntry(entry.oid())));
         for (CatalogEntry entry : edited.entries())
             changed.put(StorageKeys.catalogEntry(entry.oid()), CatalogCodec.encode(entry));
-        SchemaChange.storageOf(catalog)
+        storageOf(catalog)
                 .forEach((id, name) -> changed.put(StorageKeys.garbage(id), Bytes.utf8(name)));
-        SchemaChange.storageOf(edited)
-                .keySet()
-                .forEach(id -> changed.remove(StorageKeys.garbage(id)));
+        storageOf(edited).keySet().forEach(id -> changed.remove(StorageKeys.garbage(id)));
         return new StoredCatalog(keyspace, changed);
     }
 
@@ -216,5 +202,18 @@ public final class StoredCatalog {
         if (!(entry instanceof SequenceDefinition sequence)) return List.of(entry);
         return List.of(
                 sequence.restarted(0, 0), SequenceCounter.decode(sequence, counter(sequence)));
+    }
+
+    public static long version(@Nullable Bytes versionRow) {
+        return versionRow == null ? 0 : versionRow.longAt(0);
+    }
+
+    /// The keyspace of every storage id in use.
+    public static Map<Integer, String> storageOf(SqlCatalog catalog) {
+        Map<Integer, String> storage = new LinkedHashMap<>();
+        for (TableDefinition table : catalog.tables()) {
+            table.storageIds().forEach(id -> storage.put(id, table.storage().keyspace().name()));
+        }
+        return storage;
     }
 }

@@ -48,9 +48,9 @@ public final class StoredTableNames {
     }
 
     /// For the store's messages, which know only keyspaces.
-    public static String replaceIn(String message, Database database) {
+    public static String replaceIn(String message, String database, SqlCatalog catalog) {
         return KEYSPACE.matcher(message).find()
-                ? replaceIn(message, of(database.name(), database.cachedCatalog()))
+                ? replaceIn(message, of(database, catalog))
                 : message;
     }
 

@@ -101,14 +101,14 @@ public final class TransactionCatalog {
     }
 
     boolean tolerate(@Nullable Bytes version) {
-        if (Database.version(version) <= checks.expectedVersion(committed)) return false;
+        if (StoredCatalog.version(version) <= checks.expectedVersion(committed)) return false;
         checks.tolerate(database.readCatalog(store, version));
         return true;
     }
 
     /// Switches to the catalog of this version. Returns whether it is another one.
     boolean adopt(@Nullable Bytes versionRow) {
-        if (Database.version(versionRow) == committed.version()) return false;
+        if (StoredCatalog.version(versionRow) == committed.version()) return false;
         SqlCatalog found = database.readCatalog(store, versionRow);
         if (!checks.written().stream().allMatch(row -> row.isCurrentIn(found)))
             throw SchemaChange.conflict();
@@ -241,7 +241,7 @@ public final class TransactionCatalog {
                 load.isPresent()
                         && (editBase == null
                                 || !Collections.disjoint(
-                                        SchemaChange.storageOf(editBase).keySet(), storageIds));
+                                        StoredCatalog.storageOf(editBase).keySet(), storageIds));
         return load;
     }
 
