@@ -22,9 +22,13 @@
     <module>database/node</module>
     <module>frontends/client</module>
     <module>frontends/serving</module>
-    <module>frontends/sql</module>
+    <module>sql/syntax</module>
+    <module>sql/values</module>
+    <module>sql/catalog</module>
+    <module>sql/query</module>
+    <module>sql/engine</module>
     <module>frontends/sqlstore</module>
-    <module>frontends/gateway</module>
+    <module>frontends/postgres</module>
     <module>frontends/dynamo</module>
     <module>frontends/cql</module>
     <module>frontends/etcd</module>
@@ -103,9 +107,13 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transaction</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-syntax</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-values</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-catalog</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-query</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-postgres</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-dynamo</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId><version>${project.version}</version></dependency>

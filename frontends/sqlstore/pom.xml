@@ -13,6 +13,6 @@
   <name>Capstan SQL store: keeps SQL's rows in the cluster</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-engine</artifactId></dependency>
   </dependencies>
 </project>

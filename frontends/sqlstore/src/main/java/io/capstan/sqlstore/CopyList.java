@@ -10,7 +10,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.WaitPolicy;
-import io.capstan.sql.table.transaction.VersionCopy;
+import io.capstan.sql.layout.VersionCopy;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;

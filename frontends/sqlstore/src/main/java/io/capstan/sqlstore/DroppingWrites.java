@@ -3,10 +3,10 @@ package io.capstan.sqlstore;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
-import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.table.transaction.StorageKeys;
-import io.capstan.sql.table.transaction.StoredCatalog;
-import io.capstan.sql.table.transaction.VersionCopy;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.layout.VersionCopy;
 
 /// Declares those puts of one transaction that DROP, TRUNCATE and the removal of their rows need,
 /// so that a full disk takes them.

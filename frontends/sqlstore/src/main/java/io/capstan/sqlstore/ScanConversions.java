@@ -4,10 +4,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult.PartRead;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
-import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.List;
 import java.util.Objects;
 

@@ -2,7 +2,7 @@ package io.capstan.sqlstore;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
-import io.capstan.sql.table.transaction.VersionCopy;
+import io.capstan.sql.layout.VersionCopy;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.capstan.sqlstore;
 
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
-import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.table.transaction.VersionCopy;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.VersionCopy;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -19,7 +19,7 @@ import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
-import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.ManyRows;

@@ -20,7 +20,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.transaction.KeyRead;
-import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import io.capstan.sqlstore.SqlDirectoryTable;

@@ -14,7 +14,7 @@ import io.capstan.sim.disk.SimDisk;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;
 import io.capstan.sim.world.WorldObserver;
 import io.capstan.sim.world.WorldOptions;
-import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.storage.log.LogOptions;

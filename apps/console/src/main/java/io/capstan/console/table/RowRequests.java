@@ -20,7 +20,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

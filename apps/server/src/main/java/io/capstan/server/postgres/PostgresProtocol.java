@@ -1,8 +1,8 @@
 package io.capstan.server.postgres;
 
 import io.capstan.core.Bytes;
-import io.capstan.gateway.postgres.BackendKey;
-import io.capstan.gateway.postgres.PostgresSession;
+import io.capstan.postgres.BackendKey;
+import io.capstan.postgres.PostgresSession;
 import io.capstan.server.listener.ClientProtocol;
 import io.capstan.server.listener.OpenConnections;
 import io.capstan.server.listener.SocketConnection;

@@ -1,7 +1,7 @@
 package io.capstan.server.telemetry;
 
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.sql.table.transaction.StoredTableNames;
+import io.capstan.sql.layout.StoredTableNames;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.capstan.node.actor.HostObserver;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
-import io.capstan.sql.table.transaction.StoredTableNames;
+import io.capstan.sql.layout.StoredTableNames;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;

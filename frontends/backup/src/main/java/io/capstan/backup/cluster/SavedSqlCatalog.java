@@ -6,8 +6,8 @@ import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
-import io.capstan.sql.table.transaction.KeyspaceNames;
-import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StoredCatalog;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -13,7 +13,7 @@ import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.layout.StoredCatalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -5,7 +5,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;

@@ -24,7 +24,7 @@ import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.layout.StoredCatalog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

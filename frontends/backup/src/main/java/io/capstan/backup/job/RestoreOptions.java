@@ -11,7 +11,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
-import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -55,7 +55,7 @@ class ArchitectureTest {
                             "io.capstan.node..",
                             "io.capstan.client..",
                             "io.capstan.sql..",
-                            "io.capstan.gateway..",
+                            "io.capstan.postgres..",
                             "io.capstan.serving..",
                             "io.capstan.dynamo..",
                             "io.capstan.cql..",
@@ -149,7 +149,10 @@ class ArchitectureTest {
                 .check(capstan);
     }
 
-    private static boolean isFormerName(JavaClass type) {
+    /// Maven keeps the order of SQL's modules; this keeps that of the folders in them.
+@Test void noCyclesBetweenTheFoldersOfSql() { slices().matching("io.capstan.sql.(*)..").should().beFreeOfCycles().check(capstan); }
+
+private static boolean isFormerName(JavaClass type) {
         return type.isAnnotatedWith(Deprecated.class)
                 || type.getEnclosingClass().filter(ArchitectureTest::isFormerName).isPresent();
     }

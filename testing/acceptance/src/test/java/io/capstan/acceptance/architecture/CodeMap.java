@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /// whom.
 final class CodeMap {
     private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `(\\w+/(\\w+))` \\|[^|]*\\|([^|]*)\\|$");
+            Pattern.compile("(?m)^\\| `((?:\\w+/)?(\\w+))(/\\*)?` \\|[^|]*\\|([^|]*)\\|$");
     private static final Pattern NAME = Pattern.compile("\\w+");
 
     private final Map<String, Set<String>> importsByModule = new LinkedHashMap<>();
@@ -34,10 +34,11 @@ final class CodeMap {
                     ROW.matcher(Files.readString(root.resolve("docs/internals/architecture.md")))
                             .results()
                             .toList()) {
-                assertThat(root.resolve(row.group(1)).resolve("pom.xml")).exists();
+                boolean isGroup = row.group(3) != null;
+assertThat(root.resolve(row.group(1)).resolve(isGroup ? "" : "pom.xml")).exists();
                 map.add(
                         row.group(2),
-                        NAME.matcher(row.group(3)).results().map(name -> name.group()).toList());
+                        NAME.matcher(row.group(4)).results().map(name -> name.group()).toList());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

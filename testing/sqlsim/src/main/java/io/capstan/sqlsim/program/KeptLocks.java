@@ -10,7 +10,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
-import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

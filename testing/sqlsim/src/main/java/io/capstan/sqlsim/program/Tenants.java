@@ -9,7 +9,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.workload.ClientLoad;
-import io.capstan.sql.table.transaction.PartitionedKeys;
+import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sqlsim.process.SqlProcess;

@@ -1,4 +1,0 @@
-package io.capstan.gateway.postgres;
-
-/// Names a session in a cancel request. Only the session's own client is told the secret.
-public record BackendKey(int processId, int secret) {}

@@ -1,0 +1,121 @@
+package io.capstan.postgres;
+
+import io.capstan.core.Bytes;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Passes what a running statement has to say to the client, and the client's `COPY` data back.
+final class Frontend implements SqlClient {
+    /// A client that pauses longer in `COPY FROM STDIN` is disconnected.
+    static final long COPY_TIMEOUT_MILLIS = 600_000;
+
+    private final ClientConnection connection;
+    private final MessageReader in;
+    private final MessageWriter out;
+    private final BooleanSupplier preemption;
+    private final Map<String, String> reportedParameters = new LinkedHashMap<>();
+    private final Map<String, String> changedParameters = new LinkedHashMap<>();
+    private boolean copyingIn;
+
+    Frontend(
+            ClientConnection connection,
+            MessageReader in,
+            MessageWriter out,
+            BooleanSupplier preemption) {
+        this.preemption = preemption;
+        this.connection = connection;
+        this.in = in;
+        this.out = out;
+    }
+
+    @Override
+    public void notice(Notice notice) {
+        out.noticeResponse(notice);
+        out.flush();
+    }
+
+    @Override
+    public void parameterChanged(String name, String value) {
+        changedParameters.put(name, value);
+    }
+
+    /// Sends the settings that now differ from what the client knows.
+    void reportParameters() {
+        if (changedParameters.isEmpty()) return;
+        changedParameters.forEach((name, value) -> {
+            if (!value.equals(reportedParameters.put(name, value)))
+                out.parameterStatus(name, value);
+        });
+        changedParameters.clear();
+    }
+
+    @Override
+    public void notificationArrived() {
+        connection.wake();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return connection.isCancelled() || isPreempted();
+    }
+
+    /// Whether the statement is cancelled because the pool needs its thread.
+    boolean isPreempted() {
+        return preemption.getAsBoolean();
+    }
+
+    @Override
+    public void beginCopyIn(boolean binary, int columnCount) {
+        out.copyInResponse(binary, columnCount);
+        out.flush();
+        copyingIn = true;
+    }
+
+    @Override
+    public @Nullable Bytes readCopyData() {
+        while (copyingIn) {
+            Bytes piece = in.awaitBodyPiece();
+            if (!piece.isEmpty()) return piece;
+            copyingIn = awaitCopyData();
+        }
+        return null;
+    }
+
+    /// Reads up to the header of the next CopyData. False if the data ends instead.
+    private boolean awaitCopyData() {
+        MessageType type = in.awaitHeader(COPY_TIMEOUT_MILLIS);
+        // Drivers send these behind every Execute, before they know that it starts a COPY.
+        while (type == MessageType.FLUSH || type == MessageType.SYNC)
+            type = in.awaitHeader(COPY_TIMEOUT_MILLIS);
+        if (type == MessageType.COPY_DATA) return true;
+        if (type == MessageType.COPY_DONE) return false;
+        if (type == MessageType.COPY_FAIL)
+            throw new SqlException(
+                    SqlState.QUERY_CANCELED, "COPY from stdin failed: " + in.awaitBody().text());
+        throw new FatalError(
+                SqlState.PROTOCOL_VIOLATION,
+                "unexpected message " + type + " during COPY from stdin");
+    }
+
+    @Override
+    public void beginCopyOut(boolean binary, int columnCount) {
+        out.copyOutResponse(binary, columnCount);
+    }
+
+    @Override
+    public void writeCopyData(Bytes data) {
+        out.copyData(data);
+    }
+
+    @Override
+    public void endCopyOut() {
+        out.copyDone();
+    }
+}

@@ -1,0 +1,62 @@
+package io.capstan.postgres;
+
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.error.SqlState;
+
+/// Limits how long an open session waits for the next message, and for the rest of one. More bytes
+/// of the same message do not extend the limit.
+final class InputDeadline {
+    private enum Wait {
+        NONE,
+        FOR_NEXT_MESSAGE,
+        FOR_REST
+    }
+
+    private final ClientConnection connection;
+    private final SqlSession session;
+    private Wait wait = Wait.NONE;
+
+    InputDeadline(ClientConnection connection, SqlSession session) {
+        this.connection = connection;
+        this.session = session;
+    }
+
+    /// Begins a wait, or throws if the same wait has lasted too long.
+    void awaitInput(boolean betweenMessages) {
+        Wait wanted = betweenMessages ? Wait.FOR_NEXT_MESSAGE : Wait.FOR_REST;
+        if (wait != wanted) {
+            wait = wanted;
+            connection.setDeadline(
+                    betweenMessages
+                            ? session.idleTimeoutMillis()
+                            : MessageReader.MESSAGE_TIMEOUT_MILLIS);
+        } else if (connection.isOverdue()) {
+            throw betweenMessages
+                    ? idleTimeout()
+                    : new ConnectionEnded(ConnectionEnded.Reason.TIMEOUT);
+        }
+    }
+
+    /// The next wait has a limit of its own.
+    void restart() {
+        wait = Wait.NONE;
+    }
+
+    void stop() {
+        restart();
+        connection.setDeadline(ClientConnection.NO_DEADLINE);
+    }
+
+    private FatalError idleTimeout() {
+        return session.transactionStatus() == TransactionStatus.IDLE
+                ? new FatalError(
+                        SqlState.IDLE_SESSION_TIMEOUT,
+                        "terminating connection due to idle-session timeout")
+                : new FatalError(
+                        SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+                        "terminating connection due to idle-in-transaction timeout");
+    }
+}

@@ -1,0 +1,90 @@
+package io.capstan.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.capstan.core.Bytes;
+import io.capstan.serving.session.ClientConnection;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/// Collects outgoing messages, so that the answers to a pipeline leave in one write.
+///
+/// A message that is begun but not ended, because one of its values failed to encode, is dropped.
+@SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated here and never sliced.
+final class MessageBuffer {
+    /// Once this much has been collected it is sent. In the pool, that waits for a slow client.
+    static final int FLUSH_BYTES = 32 << 10;
+
+    private static final int INITIAL_BYTES = 1 << 10;
+
+    /// A larger buffer leaves with its messages, so that an idle session holds little.
+    private static final int MAX_KEPT_BYTES = 2 << 10;
+
+    private final ClientConnection connection;
+    private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
+    private int completeBytes;
+
+    MessageBuffer(ClientConnection connection) {
+        this.connection = connection;
+    }
+
+    MessageBuffer begin(char type) {
+        buffer.position(completeBytes);
+        return u8(type).i32(0);
+    }
+
+    MessageBuffer u8(int value) {
+        withRoom(1).put((byte) value);
+        return this;
+    }
+
+    MessageBuffer i16(int value) {
+        withRoom(Short.BYTES).putShort((short) value);
+        return this;
+    }
+
+    MessageBuffer i32(int value) {
+        withRoom(Integer.BYTES).putInt(value);
+        return this;
+    }
+
+    MessageBuffer bytes(Bytes value) {
+        int at = withRoom(value.length()).position();
+        value.copyTo(buffer.array(), at);
+        buffer.position(at + value.length());
+        return this;
+    }
+
+    /// Writes a string and the zero byte that ends it.
+    MessageBuffer text(String value) {
+        byte[] encoded = value.replace('\0', '?').getBytes(UTF_8);
+        withRoom(encoded.length).put(encoded);
+        return u8(0);
+    }
+
+    void end() {
+        int lengthAt = completeBytes + 1;
+        completeBytes = buffer.position();
+        buffer.putInt(lengthAt, completeBytes - lengthAt);
+        if (completeBytes >= FLUSH_BYTES) flush();
+    }
+
+    void flush() {
+        if (completeBytes == 0) return;
+        boolean isKept = buffer.capacity() <= MAX_KEPT_BYTES;
+        byte[] array = isKept ? Arrays.copyOf(buffer.array(), completeBytes) : buffer.array();
+        Bytes messages = Bytes.wrap(array, 0, completeBytes);
+        completeBytes = 0;
+        if (!isKept) buffer = ByteBuffer.allocate(INITIAL_BYTES);
+        connection.write(messages);
+    }
+
+    private ByteBuffer withRoom(int bytes) {
+        if (buffer.remaining() < bytes) {
+            int needed = Math.addExact(buffer.position(), bytes);
+            buffer =
+                    ByteBuffer.allocate(Math.max(needed, 2 * buffer.capacity())).put(buffer.flip());
+        }
+        return buffer;
+    }
+}

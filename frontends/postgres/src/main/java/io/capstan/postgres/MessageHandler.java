@@ -1,0 +1,125 @@
+package io.capstan.postgres;
+
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.Priority;
+import io.capstan.sql.api.Offer;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.error.SqlException;
+
+/// Carries out one message, and knows which ones the event loop can carry out. The same code
+/// answers a message on the loop and in the pool.
+final class MessageHandler {
+    enum Progress {
+        DONE,
+        /// The engine is working on an offer. The same message must be handled on the loop again.
+        WAITING,
+        NEEDS_THREAD,
+        /// The engine has begun, and may hold locks or have an outcome to report. So the pool must
+        /// handle the message, even if its client no longer wants that.
+        NEEDS_THREAD_TO_FINISH
+    }
+
+    private final MessageReader in;
+    private final MessageWriter out;
+    private final SqlSession session;
+    private final Portals portals;
+    private final SimpleQueries simple;
+    private final ExtendedQueries extended;
+    private final PendingOffer offer;
+
+    MessageHandler(
+            ClientConnection connection,
+            MessageReader in,
+            MessageWriter out,
+            SqlSession session,
+            Portals portals) {
+        this.in = in;
+        this.out = out;
+        this.session = session;
+        this.portals = portals;
+        simple = new SimpleQueries(connection, session, portals, out);
+        extended = new ExtendedQueries(connection, session, portals, out);
+        offer = new PendingOffer(connection);
+    }
+
+    Progress handleOnLoop(MessageType type) {
+        if (!offer.exists() && !begin(type)) return Progress.NEEDS_THREAD;
+        if (offer.exists()) {
+            Offer answer = offer.poll();
+            if (answer == null) return Progress.WAITING;
+            if (answer != Offer.COMPLETED)
+                return offer.hasWaited() ? Progress.NEEDS_THREAD_TO_FINISH : Progress.NEEDS_THREAD;
+        }
+        handle(type);
+        return Progress.DONE;
+    }
+
+    Progress handleInPool(MessageType type) {
+        handle(type);
+        return Progress.DONE;
+    }
+
+    /// Returns whether the message may stay on the loop, and makes the offer on which that depends.
+    private boolean begin(MessageType type) {
+        if (in.isBodyLarge() || !portals.closeAtOnce()) return false;
+        return switch (type) {
+            case QUERY -> {
+                extended.closeUnnamed();
+                yield simple.offer(in.body(), offer);
+            }
+            case PARSE -> extended.prepareShort(in.body());
+            case BIND -> extended.bindsAtOnce(in.body());
+            case DESCRIBE -> extended.describesAtOnce(in.body(), in.isUnnamedExecuteNext());
+            case EXECUTE -> extended.offer(in.body(), in.isSyncNext(), offer);
+            case CLOSE -> extended.closesAtOnce(in.body());
+            case SYNC -> {
+                offer.make(session::offerSync);
+                yield true;
+            }
+            case FLUSH, FUNCTION_CALL, COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> true;
+        };
+    }
+
+    private void handle(MessageType type) {
+        switch (type) {
+            case QUERY -> {
+                extended.closeUnnamed();
+                simple.query(in.body());
+            }
+            case PARSE -> extended.parse(in.body());
+            case BIND -> extended.bind(in.body());
+            case DESCRIBE -> extended.describe(in.body(), in.isUnnamedExecuteNext());
+            case EXECUTE -> extended.execute(in.body(), in.isSyncNext());
+            case CLOSE -> extended.close(in.body());
+            case FLUSH -> out.flush();
+            case SYNC -> session.sync();
+            case FUNCTION_CALL -> throw SqlException.unsupported("the fast-path function call");
+            // A client goes on sending the data of a COPY until it reads that the COPY has failed.
+            case COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE -> {}
+        }
+    }
+
+    Priority priority(MessageType type, boolean hasBegun) {
+        if (!in.isBodyLarge() && isUrgent(type)) return Priority.URGENT;
+        return hasBegun || session.mayHoldLocks() ? Priority.AWAITED : Priority.ORDINARY;
+    }
+
+    private boolean isUrgent(MessageType type) {
+        try {
+            return switch (type) {
+                case QUERY -> UrgentStatements.includes(in.body().text());
+                case PARSE, BIND, DESCRIBE, EXECUTE -> extended.isUrgent(type, in.body());
+                case SYNC -> true;
+                case CLOSE, FLUSH, FUNCTION_CALL, COPY_DATA, COPY_DONE, COPY_FAIL, TERMINATE ->
+                        false;
+            };
+        } catch (SqlException malformed) {
+            return false;
+        }
+    }
+
+    /// Releases what the loop has prepared for a message that will not be handled.
+    void abandon() {
+        simple.abandon();
+    }
+}

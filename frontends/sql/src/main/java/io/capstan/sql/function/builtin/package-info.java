@@ -1,5 +1,0 @@
-/// Assembles the built-in functions, and defines those that apply to all types.
-@NullMarked
-package io.capstan.sql.function.builtin;
-
-import org.jspecify.annotations.NullMarked;

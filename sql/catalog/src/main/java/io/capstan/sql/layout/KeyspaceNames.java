@@ -1,0 +1,83 @@
+package io.capstan.sql.layout;
+
+import io.capstan.sql.store.Keyspace;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The names of the keyspaces that SQL creates. A database exists if its keyspace `sql.NAME` does.
+/// That keyspace holds the catalog and the tables without a policy.
+public final class KeyspaceNames {
+    /// The databases that are created when somebody first connects to them.
+    public static final List<String> BUILT_IN_DATABASES = List.of("capstan", "postgres");
+
+    private static final String PREFIX = "sql.";
+    private static final String POLICY = ".range_";
+    private static final String TABLE = ".table_";
+    private static final String DIRECTORY = ".directory_";
+    private static final Pattern DATABASE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
+
+    private KeyspaceNames() {}
+
+    public static boolean isValidDatabaseName(String name) {
+        return DATABASE_NAME.matcher(name).matches();
+    }
+
+    public static String ofDatabase(String database) {
+        return PREFIX + database;
+    }
+
+    /// For all range tables with the policy of the table that first had it.
+    public static String ofPolicy(String database, int firstTableOid) {
+        return PREFIX + database + POLICY + firstTableOid;
+    }
+
+    /// For one table that is hashed, has a placement, or has no transactions.
+    public static String ofTable(String database, int tableOid) {
+        return PREFIX + database + TABLE + tableOid;
+    }
+
+    /// For one table with `partitioning = 'directory'`.
+    public static String ofDirectory(String database, int number) {
+        return PREFIX + database + DIRECTORY + number;
+    }
+
+    public static boolean isDirectory(String keyspace) {
+        return belongsToSql(keyspace)
+                && keyspace.startsWith(DIRECTORY, keyspace.indexOf('.', PREFIX.length()));
+    }
+
+    /// Whether several tables may use this keyspace of SQL.
+    public static boolean isShared(String keyspace) {
+        String suffix = suffix(keyspace);
+        return suffix.isEmpty() || suffix.startsWith(POLICY);
+    }
+
+    /// What follows the database's name in one of its keyspaces; empty for the main one.
+    public static String suffix(String keyspace) {
+        int dot = keyspace.indexOf('.', PREFIX.length());
+        return dot < 0 ? "" : keyspace.substring(dot);
+    }
+
+    /// The database that has this keyspace, as its main one or for some of its tables.
+    public static Optional<String> databaseOf(String keyspace) {
+        if (!belongsToSql(keyspace)) return Optional.empty();
+        int end = keyspace.length() - suffix(keyspace).length();
+        return Optional.of(keyspace.substring(PREFIX.length(), end))
+                .filter(name -> !name.isEmpty());
+    }
+
+    public static boolean belongsToSql(String keyspace) {
+        return keyspace.startsWith(PREFIX);
+    }
+
+    /// The names of the databases that have a keyspace.
+    public static List<String> databases(List<Keyspace> keyspaces) {
+        return keyspaces.stream()
+                .map(Keyspace::name)
+                .filter(KeyspaceNames::belongsToSql)
+                .map(name -> name.substring(PREFIX.length()))
+                .filter(KeyspaceNames::isValidDatabaseName)
+                .toList();
+    }
+}

@@ -1,0 +1,94 @@
+package io.capstan.sql.layout;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
+
+/// The layout of a keyspace. Every key starts with a storage id of four bytes, which names the rows
+/// of one table or the entries of one index. Storage id 0 holds the engine's own rows.
+public final class StorageKeys {
+    public static final int PREFIX_BYTES = Integer.BYTES;
+
+    public static final Bytes CATALOG_VERSION = internal('v');
+    public static final Bytes CATALOG_ENTRIES = internal('e');
+    public static final Bytes NEXT_ID = internal('i');
+    public static final Bytes GARBAGE = internal('g');
+    public static final Bytes TRANSACTION_NUMBER = internal('y');
+
+    /// See [CatalogLock]. Is only locked, never written.
+    public static final Bytes SCHEMA_GATE = tableLock(0, 0);
+
+    /// See [CatalogLock].
+    public static final Bytes MERGEABLE_VERSIONS = internal('j');
+
+    public static final Bytes SETTINGS = internal('p');
+    public static final Bytes STATISTICS_SUMMARIES = internal('a');
+    public static final Bytes COLUMN_STATISTICS = internal('d');
+    static final Bytes TABLE_VERSIONS = internal('t');
+    static final Bytes COPY_LISTS = internal('x');
+    private static final Bytes SEQUENCE_COUNTERS = internal('s');
+
+    /// The catalog's version at the first claim since the database was created or restored. All
+    /// cleaners share it, so they do not stop each other.
+    public static final Bytes CLEANER_EPOCH = prefix(0).concat(Bytes.utf8("c"));
+
+    /// With the suffix of a keyspace that a restore has left unused: until when it stays, so that
+    /// the restore can be undone.
+    public static final Bytes RETIRED = prefix(0).concat(Bytes.utf8("r"));
+
+    private StorageKeys() {}
+
+    static Bytes retired(String keyspace) {
+        return RETIRED.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));
+    }
+
+    public static Bytes prefix(int storageId) {
+        return new WireWriter(PREFIX_BYTES).i32(storageId).take();
+    }
+
+    public static Bytes catalogEntry(int oid) {
+        return CATALOG_ENTRIES.concat(prefix(oid));
+    }
+
+    /// Its value is the name of the keyspace that holds the rows to remove.
+    public static Bytes garbage(int storageId) {
+        return GARBAGE.concat(prefix(storageId));
+    }
+
+    /// Unlike the other internal rows, this one is in the table's own keyspace, so that a commit
+    /// need not involve the catalog's shard.
+    static Bytes tableVersion(int oid) {
+        return TABLE_VERSIONS.concat(prefix(oid));
+    }
+
+    /// See [KeyMoves]. It is in the keyspace of the rows.
+    public static Bytes keyMoves(int number) {
+        return internal('m').concat(prefix(number));
+    }
+
+    public static Bytes sequenceCounter(int counterId) {
+        return SEQUENCE_COUNTERS.concat(prefix(counterId));
+    }
+
+    /// Is only locked, never written.
+    public static Bytes advisoryLock(Bytes name) {
+        return internal('l').concat(name);
+    }
+
+    /// One of the keys that make up a table lock. Is only locked, never written.
+    public static Bytes tableLock(int oid, int number) {
+        return internal('k').concat(new WireWriter().i32(oid).u8(number).take());
+    }
+
+    /// Is only locked, by who gives an object this name.
+    public static Bytes nameLock(String name) {
+        return SCHEMA_GATE.concat(Bytes.utf8(name));
+    }
+
+    public static Bytes advisoryOwner(Bytes name) {
+        return internal('o').concat(name);
+    }
+
+    private static Bytes internal(char kind) {
+        return new WireWriter().i32(0).u8(kind).take();
+    }
+}

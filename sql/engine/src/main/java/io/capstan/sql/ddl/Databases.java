@@ -1,0 +1,75 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.DatabaseAccess;
+import io.capstan.sql.table.transaction.DatabaseRename;
+import java.util.Optional;
+
+/// CREATE, DROP and ALTER DATABASE ... RENAME. They change keyspaces, so no rollback undoes them.
+record Databases(SchemaEdit edit) {
+    void create(Ddl.CreateDatabase create) {
+        String name = create.name();
+        DatabaseOptions.check(create.options());
+        Optional<AccessList> owner = new Owners(edit).ofNewDatabase(create.options());
+        requireValid(name);
+        if (exists(name)) throw DatabaseRename.duplicate(name);
+        Database.create(edit.database().store(), name);
+        owner.ifPresent(
+                list -> new DatabaseAccess(name).changeSeparately(edit.database(), _ -> list));
+    }
+
+    void rename(String name, String newName) {
+        if (!exists(name)) throw DatabaseRename.undefined(name);
+        if (name.equals(newName)) throw DatabaseRename.duplicate(name);
+        if (name.equals(edit.database().name()))
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed")
+                    .withHint("Connect to another one, such as \"postgres\".");
+        // The statement holds the lock on this database's catalog.
+        if (newName.equals(edit.database().name())) throw DatabaseRename.duplicate(newName);
+        requireValid(newName);
+        if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
+            Database.create(edit.database().store(), name);
+        DatabaseRename.run(edit.database(), name, newName);
+    }
+
+    private static void requireValid(String name) {
+        if (!KeyspaceNames.isValidDatabaseName(name))
+            throw SqlErrors.of(SqlState.INVALID_NAME, "invalid database name \"%s\"", name)
+                    .withHint("Use at most 40 ASCII letters, digits, '_' and '-'.");
+    }
+
+    void drop(String name, boolean ifExists) {
+        if (!exists(name)) {
+            edit.failUnless(ifExists, DatabaseRename.undefined(name));
+            return;
+        }
+        if (name.equals(edit.database().name()))
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
+        if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
+            throw SqlException.unsupported("dropping the built-in database \"" + name + "\"");
+        KvDatabase store = edit.database().store();
+        String main = KeyspaceNames.ofDatabase(name);
+        // The main keyspace goes last, so that an interrupted statement can be repeated.
+        store.keyspaces().stream()
+                .map(Keyspace::name)
+                .filter(keyspace -> keyspace.startsWith(main + "."))
+                .toList()
+                .forEach(store::dropKeyspace);
+        store.dropKeyspace(main);
+    }
+
+    private boolean exists(String name) {
+        return KeyspaceNames.BUILT_IN_DATABASES.contains(name)
+                || KeyspaceNames.databases(edit.database().store().keyspaces()).contains(name);
+    }
+}

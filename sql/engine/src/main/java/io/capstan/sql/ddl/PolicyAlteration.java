@@ -1,0 +1,238 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
+import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Option;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// ALTER TABLE SET (...) of a policy or placement, and RESET of a placement. A table with a
+/// keyspace of its own changes that keyspace online. Any other shares its keyspace, so its rows
+/// move.
+record PolicyAlteration(SchemaEdit edit) {
+    private static final String UNSET = "none";
+    private static final String PARTITIONING = "partitioning";
+
+    /// Whether the statement does nothing but set or reset options, and one of them is for this
+    /// class.
+    static boolean handles(Ddl.AlterTable alter, ProtocolRegistry protocols) {
+        if (alter.actions().size() != 1 || alter.kind() != Ddl.ObjectKind.TABLE) return false;
+        AlterAction action = alter.actions().getFirst();
+        if (action instanceof AlterAction.SetOptions set)
+            return concernsPolicy(set.options(), protocols) || concernsPlacement(set.options());
+        return action instanceof AlterAction.ResetOptions reset
+                && concernsPlacement(reset.options())
+                && !concernsPolicy(reset.options(), protocols);
+    }
+
+    static boolean concernsPolicy(List<Option> options, ProtocolRegistry protocols) {
+        return options.stream().anyMatch(option -> protocols.optionNames().contains(option.name()));
+    }
+
+    static boolean concernsPlacement(List<Option> options) {
+        return options.stream().map(Option::name).anyMatch(TableStorage::isPlacementOption);
+    }
+
+    void run(Ddl.AlterTable alter) {
+        if (edit.context().names().find(alter.name()).orElse(null)
+                instanceof TableDefinition table) {
+            List<String> written = applyStorageOptions(table, alter.actions().getFirst());
+            alter(table.storage().isKeyValueTable() ? table : edit.table(table.oid()), written);
+        } else if (edit.relation(alter.name(), alter.ifExists()).isPresent()) {
+            throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
+        }
+    }
+
+    /// Returns the other options.
+    private List<String> applyStorageOptions(TableDefinition table, AlterAction action) {
+        boolean stored = !table.storage().isKeyValueTable();
+        if (action instanceof AlterAction.SetOptions set) {
+            if (stored) new StorageOptions(edit).setOnTable(table.oid(), set.options());
+            return TableOptions.asText(set.options());
+        }
+        List<Option> reset = ((AlterAction.ResetOptions) action).options();
+        if (stored) new StorageOptions(edit).reset(table.oid(), reset);
+        return reset.stream()
+                .map(Option::name)
+                .filter(TableStorage::isPlacementOption)
+                .distinct()
+                .map(name -> name + "=" + UNSET)
+                .toList();
+    }
+
+    private void alter(TableDefinition table, List<String> written) {
+        TableStorage storage = table.storage();
+        if (storage.isTemporary()) throw TemporaryEdits.noPolicy();
+        String name = storage.keyspace().name();
+        TableOptions changes = withoutDirectory(table, TableOptions.of(written));
+        TablePolicy from = store().policy(name);
+        PolicyCheck.Accepted accepted =
+                TableOptions.require(edit.protocols().alter(from, changes.ofPolicy()));
+        TablePolicy to = accepted.policy();
+        boolean shares = !storage.isKeyValueTable() && KeyspaceNames.isShared(name);
+        // The placement of a shared keyspace is not the table's to remove.
+        SortedMap<String, String> named = changes.change(Placement.NONE).options();
+        Placement placement =
+                (shares ? new TableOptions(changes.ofPolicy(), named) : changes)
+                        .change(store().shards().placement(name));
+        Keyspace keyspace = storage.keyspace();
+        if (!shares) {
+            alterOnline(name, changes);
+            accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
+        } else if (!to.equals(from) || !named.isEmpty()) {
+            edit.requireNoDeferredChecks(table, "ALTER TABLE");
+            keyspace =
+                    placement.isNone()
+                            ? sharedKeyspace(to).orElseGet(() -> createKeyspace(to, placement))
+                            : createKeyspace(to, placement);
+        }
+        if (!storage.isKeyValueTable()) {
+            var altered =
+                    new TableStorage(
+                            keyspace, storage.id(), options(storage.options(), written, to));
+            edit.put(
+                    table.withStorage(
+                            altered.withPlacement(
+                                    KeyspaceNames.isShared(keyspace.name())
+                                            ? Placement.NONE
+                                            : placement)));
+            new StorageUpdate(edit).run();
+        }
+        if (!to.equals(from)) {
+            showCard("old " + table.name(), from, "");
+            showCard("new " + table.name(), to, placement.isNone() ? "" : placementLines(keyspace));
+        } else if (!changes.ofPlacement().isEmpty()) {
+            showCard(table.name(), to, placementLines(keyspace));
+        }
+    }
+
+    /// [DirectoryTables] carries that option out, by a rewrite.
+    private static TableOptions withoutDirectory(TableDefinition table, TableOptions changes) {
+        TableStorage storage = table.storage();
+        boolean wanted = DirectoryOptions.namesDirectory(changes.ofPolicy());
+        boolean isRangeTable =
+                storage.keyspace().ordered()
+                        && storage.keyspace().transactional()
+                        && !storage.isKeyValueTable();
+        if (wanted
+                ? !isRangeTable
+                : storage.isDirectory() && changes.ofPolicy().containsKey(PARTITIONING))
+            throw SqlException.unsupported(
+                            "this change of the partitioning of \"" + table.name() + "\"")
+                    .withHint("Create a new table, and copy the rows.");
+        Map<String, String> rest = new TreeMap<>(changes.ofPolicy());
+        if (wanted) rest.remove(PARTITIONING);
+        return new TableOptions(rest, changes.ofPlacement());
+    }
+
+    /// Two requests could leave one of the changes made and the other refused.
+    private void alterOnline(String keyspace, TableOptions changes) {
+        if (changes.ofPolicy().isEmpty() && changes.ofPlacement().isEmpty()) return;
+        if (changes.ofPlacement().isEmpty())
+            store().alterKeyspace(keyspace, changes.ofPolicy(), edit.database().waitLimit());
+        else if (changes.ofPolicy().isEmpty())
+            store().shards().place(keyspace, changes.ofPlacement());
+        else
+            throw SqlException.unsupported(
+                            "changing the policy and the placement of this table together")
+                    .withHint("Change them in two statements.");
+    }
+
+    private Optional<Keyspace> sharedKeyspace(TablePolicy policy) {
+        return Stream.concat(
+                        Stream.of(edit.database().keyspace()),
+                        edit.catalog().tables().stream()
+                                .map(table -> table.storage().keyspace().name()))
+                .distinct()
+                .filter(KeyspaceNames::isShared)
+                .filter(name -> store().policy(name).equals(policy))
+                .filter(name -> store().shards().placement(name).isNone())
+                .findFirst()
+                .map(name -> Keyspace.of(name, policy));
+    }
+
+    private Keyspace createKeyspace(TablePolicy policy, Placement placement) {
+        String database = edit.database().name();
+        int id = edit.newId();
+        Keyspace keyspace =
+                Keyspace.of(
+                        placement.isNone()
+                                ? KeyspaceNames.ofPolicy(database, id)
+                                : KeyspaceNames.ofTable(database, id),
+                        policy);
+        edit.change().recordAsGarbage(List.of(edit.change().newStorageId(keyspace)));
+        store().createKeyspace(
+                        keyspace.name(),
+                        PolicyOptions.toOptions(policy),
+                        placement,
+                        Optional.empty());
+        return keyspace;
+    }
+
+    /// The options that create a table with this policy: those that were ever written, and those
+    /// that `capstan table alter` has changed. A default may follow another option only when the
+    /// table is created, so those that the change would move are named too.
+    private List<String> options(List<String> before, List<String> written, TablePolicy policy) {
+        Map<String, String> options = new LinkedHashMap<>();
+        Stream.concat(before.stream(), written.stream())
+                .map(option -> option.split("=", 2))
+                .forEach(parts -> options.put(parts[0], parts[1]));
+        nameDifferences(options, before, policy);
+        nameDifferences(options, asText(options), policy);
+        return asText(options);
+    }
+
+    private void nameDifferences(
+            Map<String, String> options, List<String> description, TablePolicy policy) {
+        Map<String, String> implied =
+                PolicyOptions.toOptions(new TablePlacement(edit).policyOf(description));
+        Map<String, String> actual = PolicyOptions.toOptions(policy);
+        for (String name : edit.protocols().optionNames()) {
+            String value = actual.get(name);
+            if (value == null) options.remove(name);
+            else if (!value.equals(implied.get(name))) options.put(name, value);
+        }
+    }
+
+    private static List<String> asText(Map<String, String> options) {
+        return options.entrySet().stream().map(Map.Entry::toString).toList();
+    }
+
+    private String placementLines(Keyspace keyspace) {
+        return store().shards().placementLines(keyspace.name());
+    }
+
+    private void showCard(String title, TablePolicy policy, String moreLines) {
+        if (edit.protocols().guarantees(policy)
+                instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
+            edit.notice(
+                    Notice.of(
+                            GuaranteeCard.format(title, guarantees, store().systemVoters())
+                                    + moreLines));
+    }
+
+    private KvDatabase store() {
+        return edit.database().store();
+    }
+}

@@ -1,0 +1,80 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.syntax.Option;
+import java.util.List;
+import java.util.Optional;
+
+/// Chooses the keyspace of a new table from the options in its `WITH (...)`.
+///
+/// Range tables with equal policies share a keyspace, so that a small schema commits in one shard.
+/// A hash table gets its own, as does one without transactions. So does a table with a placement,
+/// which can then change without copying rows.
+record TablePlacement(SchemaEdit edit) {
+    TableStorage place(int oid, String table, List<Option> written) {
+        List<String> texts = TableOptions.asText(written);
+        TableOptions options = TableOptions.of(texts);
+        PolicyCheck.Accepted accepted = options.newPolicy(edit.protocols());
+        TablePolicy policy = accepted.policy();
+        Placement placement = options.change(Placement.NONE);
+        accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
+        // DirectoryTables replaces this storage once the columns are known.
+        if (DirectoryOptions.namesDirectory(options.ofPolicy()))
+            return new TableStorage(mainKeyspace(), edit.newId(), texts);
+        boolean shares =
+                policy.partitioning() == Partitioning.RANGE
+                        && policy.has(Trait.TRANSACTIONS)
+                        && placement.isNone();
+        Optional<Keyspace> existing = shares ? sharedKeyspace(policy) : Optional.empty();
+        Keyspace keyspace = existing.orElseGet(() -> Keyspace.of(newName(oid, shares), policy));
+        int id = edit.change().newStorageId(keyspace);
+        if (existing.isEmpty()) edit.change().recordAsGarbage(List.of(id));
+        if (!texts.isEmpty()) {
+            String card =
+                    edit.database()
+                            .store()
+                            .createKeyspace(
+                                    keyspace.name(),
+                                    options.ofNewPolicy(edit.protocols()),
+                                    placement,
+                                    Optional.empty());
+            edit.notice(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
+        }
+        return new TableStorage(keyspace, id, texts).withPlacement(placement);
+    }
+
+    private Optional<Keyspace> sharedKeyspace(TablePolicy policy) {
+        if (policy.equals(policyOf(List.of()))) return Optional.of(mainKeyspace());
+        return edit.catalog().tables().stream()
+                .map(TableDefinition::storage)
+                .filter(storage -> KeyspaceNames.isShared(storage.keyspace().name()))
+                .filter(storage -> policyOf(storage.options()).equals(policy))
+                .map(TableStorage::keyspace)
+                .findFirst();
+    }
+
+    private Keyspace mainKeyspace() {
+        return new Keyspace(edit.database().keyspace(), true, true, true);
+    }
+
+    private String newName(int oid, boolean shares) {
+        String database = edit.database().name();
+        return shares
+                ? KeyspaceNames.ofPolicy(database, oid)
+                : KeyspaceNames.ofTable(database, oid);
+    }
+
+    TablePolicy policyOf(List<String> options) {
+        return TableOptions.of(options).newPolicy(edit.protocols()).policy();
+    }
+}

@@ -1,0 +1,168 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.RoleGraph;
+import io.capstan.sql.access.SessionRoles;
+import io.capstan.sql.activity.SessionActivity;
+import io.capstan.sql.activity.SessionDirectory;
+import io.capstan.sql.activity.SoleSession;
+import io.capstan.sql.activity.TrackedStore;
+import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SilentClient;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.syntax.AccessDdl;
+import io.capstan.sql.table.statistics.AutoAnalyzer;
+import io.capstan.sql.table.statistics.SessionStatistics;
+import io.capstan.sql.table.statistics.StatisticsCache;
+import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.StorageCleaner;
+import io.capstan.sql.table.transaction.StoredRoles;
+import io.capstan.sql.table.transaction.StoredSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The SQL engine of one node. Its sessions share only the cached catalogs, and many threads may
+/// call it at once.
+public final class Engine {
+    private final Environment environment;
+    private final long startMicros;
+    private final CatalogCache catalogs = new CatalogCache();
+    private final StoredRoles storedRoles = new StoredRoles();
+    private final StatisticsCache statistics = new StatisticsCache();
+    private final AutoAnalyzer analyzer = new AutoAnalyzer(statistics);
+
+    public Engine(Environment environment) {
+        this.environment = environment;
+        this.startMicros = environment.unixMicros();
+    }
+
+    /// Opens a session that reaches its data through `store`.
+    public SqlSession open(KvDatabase store, OpenSessionRequest request, SqlClient client) {
+        return open(store, request, client, Optional.empty(), new SoleSession());
+    }
+
+    /// With a `policy`, the session can do only what that allows.
+    public SqlSession open(
+            KvDatabase store,
+            OpenSessionRequest request,
+            SqlClient client,
+            Optional<AccessPolicy> policy,
+            SessionDirectory directory) {
+        List<Keyspace> keyspaces = keyspacesWith(request.database(), store);
+        var activity = new SessionActivity(request, environment::unixMicros);
+        var roles = new SessionRoles(policy, storedRoles, request.user());
+        var settings = new Settings(request, client, activity, roles);
+        var deadline = new StatementDeadline(environment, settings, client, activity);
+        var database =
+                new Database(
+                        new TrackedStore(store, activity),
+                        request.database(),
+                        catalogs,
+                        deadline,
+                        environment::unixMicros);
+        roles.connect(database, keyspaces);
+        settings.start();
+        var context =
+                new SessionContext(
+                        request,
+                        environment,
+                        database,
+                        new SessionStatistics(database, statistics),
+                        settings,
+                        deadline,
+                        roles,
+                        activity,
+                        directory,
+                        startMicros);
+        var defaults = new ConnectionDefaults(context);
+        StoreErrors.run(() -> defaults.load(keyspaces));
+        StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
+        activity.follow(context.state().tableLocks());
+        directory.register(activity);
+        return new EngineSession(context, client, defaults);
+    }
+
+    /// Removes the stored settings and the privileges of roles that were dropped without SQL. Can
+    /// be repeated after a [KvException] or [SqlException].
+    public void forgetRoles(KvDatabase store, List<String> roles, WaitLimit limit) {
+        var any =
+                new Database(
+                        store,
+                        KeyspaceNames.BUILT_IN_DATABASES.getFirst(),
+                        catalogs,
+                        limit,
+                        environment::unixMicros);
+        for (StoredSettings place : StoredSettings.all(store)) place.forgetRoles(roles, any);
+        for (String database : KeyspaceNames.databases(store.keyspaces())) {
+            var request = new OpenSessionRequest(RoleGraph.FIRST, database, new TreeMap<>(), 0);
+            SqlSession session = open(store, request, new SilentClient(() -> false));
+            try {
+                var _ =
+                        PlannedStatement.of(
+                                        (EngineSession) session,
+                                        new AccessDdl.ForgetRoles(roles),
+                                        null)
+                                .run(new Object[0], true);
+            } finally {
+                session.close();
+            }
+        }
+    }
+
+    /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls
+    /// this now and then in the background; after a [KvException], the next call goes on. Returns
+    /// whether all is removed.
+    public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
+        boolean finished = true;
+        for (Database database : databases(store, limit))
+            finished &= new StorageCleaner(database).run();
+        return finished;
+    }
+
+    /// Analyzes the tables that have changed enough, and removes the statistics of dropped ones. A
+    /// node calls this in the background, soon after writes and never twice at once. Returns
+    /// whether nothing is left for a later call.
+    public boolean updateStatistics(KvDatabase store, WaitLimit limit) {
+        return analyzer.run(databases(store, limit));
+    }
+
+    private List<Database> databases(KvDatabase store, WaitLimit limit) {
+        return KeyspaceNames.databases(store.keyspacesAtHand()).stream()
+                .map(name -> new Database(store, name, catalogs, limit, environment::unixMicros))
+                .toList();
+    }
+
+    /// All keyspaces, read once for a connection. Throws unless the database exists or is built in.
+    private static List<Keyspace> keyspacesWith(String database, KvDatabase store) {
+        try {
+            List<Keyspace> keyspaces = store.keyspacesAtHand();
+            if (!KeyspaceNames.databases(keyspaces).contains(database))
+                keyspaces = store.keyspaces();
+            if (!KeyspaceNames.databases(keyspaces).contains(database))
+                createBuiltIn(store, database);
+            return keyspaces;
+        } catch (KvException failure) {
+            throw StoreErrors.translate(failure);
+        }
+    }
+
+    private static void createBuiltIn(KvDatabase store, String name) {
+        if (!KeyspaceNames.BUILT_IN_DATABASES.contains(name)) {
+            throw SqlErrors.of(
+                            SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", name)
+                    .withHint("Connect to the database \"capstan\".");
+        }
+        Database.create(store, name);
+    }
+}

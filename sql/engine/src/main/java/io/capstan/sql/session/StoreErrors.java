@@ -1,0 +1,77 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.request.RetryAfter;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StoredTableNames;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.Database;
+
+/// Turns failures of the store into SQL errors where they leave the engine.
+final class StoreErrors {
+    private StoreErrors() {}
+
+    static void run(Runnable work) {
+        try {
+            work.run();
+        } catch (KvException | MalformedDataException failure) {
+            throw translate(failure);
+        }
+    }
+
+    /// Names SQL's tables instead of their keyspaces.
+    static RuntimeException translate(RuntimeException failure, Database database) {
+        return translate(
+                failure instanceof KvException store
+                        ? new KvException(
+                                store.kind(),
+                                StoredTableNames.replaceIn(
+                                        store.getMessage(),
+                                        database.name(),
+                                        database.cachedCatalog()))
+                        : failure);
+    }
+
+    static RuntimeException translate(RuntimeException failure) {
+        if (failure instanceof MalformedDataException)
+            return new SqlException(
+                    SqlState.DATA_CORRUPTED,
+                    "cannot read stored data: " + failure.getMessage(),
+                    failure);
+        if (!(failure instanceof KvException store)) return failure;
+        var error = new SqlException(state(store.kind()), store.getMessage(), store);
+        if (store.kind() == KvException.Kind.UNKNOWN_COMMIT)
+            return error.withHint(
+                    "Check whether the transaction took effect before you run it again.");
+        if (store.kind() == KvException.Kind.SNAPSHOT_TOO_OLD)
+            return error.withHint(
+                    "A snapshot keeps them for the node's sql.max_snapshot_age, while the system group"
+                            + " has a majority. Run the transaction again, split it, or raise the table's version_age.");
+        if (store.isOverload())
+            return error.withHint(
+                    "The statement had no effect. Run the transaction again "
+                            + RetryAfter.in(store.getMessage())
+                                    .map(wait -> "in " + wait.toMillis() + " ms or later.")
+                                    .orElse("later."));
+        return store.isConflict() ? error.withHint("Run the transaction again.") : error;
+    }
+
+    private static SqlState state(KvException.Kind kind) {
+        return switch (kind) {
+            case SERIALIZATION, EXPECTATION_FAILED, STALE_SNAPSHOT ->
+                    SqlState.SERIALIZATION_FAILURE;
+            case DEADLOCK -> SqlState.DEADLOCK_DETECTED;
+            case LOCK_NOT_AVAILABLE -> SqlState.LOCK_NOT_AVAILABLE;
+            case UNKNOWN_COMMIT -> SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
+            case TOO_LARGE -> SqlState.PROGRAM_LIMIT_EXCEEDED;
+            case CANCELLED -> SqlState.QUERY_CANCELED;
+            case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
+            case OVERLOADED -> SqlState.INSUFFICIENT_RESOURCES;
+            case DISK_FULL -> SqlState.DISK_FULL;
+            case RATE_LIMITED -> SqlState.CONFIGURATION_LIMIT_EXCEEDED;
+            case SNAPSHOT_TOO_OLD -> SqlState.SNAPSHOT_TOO_OLD;
+            case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;
+        };
+    }
+}

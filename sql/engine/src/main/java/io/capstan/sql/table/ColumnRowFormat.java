@@ -1,0 +1,100 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.relation.IndexRange;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.ValueEncoding;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a table that SQL created. The key holds the primary key, or a row id if there is
+/// none. The value holds the format version, then the number and the value of each column.
+///
+/// A reader skips numbers that it does not know, and uses a column's missing value if its number is
+/// absent. So adding or dropping a column rewrites no row.
+final class ColumnRowFormat implements RowFormat {
+    private static final int FORMAT = ValueEncoding.ROW_FORMAT;
+
+    private final TableDefinition table;
+    private final @Nullable KeyFormat primaryKey;
+    private final Bytes prefix;
+    private final int[] positionByNumber;
+    private final @Nullable Object[] missingValues;
+
+    ColumnRowFormat(TableDefinition table) {
+        this.table = table;
+        this.primaryKey = table.primaryKey().map(index -> KeyFormat.of(table, index)).orElse(null);
+        this.prefix = StorageKeys.prefix(table.storage().id());
+        this.positionByNumber = new int[table.lastColumnNumber() + 1];
+        this.missingValues = new Object[table.columns().size() + (primaryKey == null ? 1 : 0)];
+        Arrays.fill(positionByNumber, -1);
+        for (int i = 0; i < table.columns().size(); i++) {
+            positionByNumber[table.columns().get(i).number()] = i;
+            missingValues[i] = table.columns().get(i).missingValue();
+        }
+    }
+
+    @Override
+    public Bytes key(@Nullable Object[] values) {
+        return primaryKey == null
+                ? prefix.concat((Bytes) Objects.requireNonNull(values[0]))
+                : primaryKey.key(values);
+    }
+
+    @Override
+    public Bytes value(@Nullable Object[] row) {
+        WireWriter out = new WireWriter().u8(FORMAT);
+        for (int i = 0; i < table.columns().size(); i++) {
+            TableColumn column = table.columns().get(i);
+            ValueEncoding.write(out.varint(column.number()), column.type(), row[i]);
+        }
+        return out.take();
+    }
+
+    @Override
+    public @Nullable Object[] decode(Bytes key, Bytes value, BitSet columns) {
+        var in = new WireReader(value);
+        int format = in.u8();
+        if (format != FORMAT)
+            throw new MalformedDataException(
+                    "a row of table " + table.name() + " has the unknown format " + format);
+        @Nullable Object[] row = missingValues.clone();
+        int lastWanted = columns.length() - 1;
+        int position = -1;
+        while (position < lastWanted && in.remaining() > 0) {
+            int number = in.varintAsInt();
+            position = number < positionByNumber.length ? positionByNumber[number] : -1;
+            if (position >= 0 && columns.get(position))
+                row[position] = ValueEncoding.read(in, table.columns().get(position).type());
+            else ValueEncoding.skip(in);
+        }
+        if (primaryKey == null) row[row.length - 1] = key.slice(prefix.length(), key.length());
+        return row;
+    }
+
+    /// An earlier row lacks only the last columns, and has no number that was not given out yet.
+    @Override
+    public boolean isOfLaterDefinition(Bytes value) {
+        var in = new WireReader(value);
+        if (in.u8() != FORMAT) return false;
+        for (int nextPosition = 0; in.remaining() > 0; ValueEncoding.skip(in)) {
+            int number = in.varintAsInt();
+            if (number >= positionByNumber.length) return true;
+            if (positionByNumber[number] >= 0 && positionByNumber[number] != nextPosition++)
+                return true;
+        }
+        return false;
+    }
+
+    @Override
+    public KeyFormat.Span span(IndexRange range) {
+        return primaryKey == null ? KeyFormat.Span.ofPrefix(prefix) : primaryKey.span(range);
+    }
+}

@@ -1,0 +1,433 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.inverted.InvertedPart;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.plan.ComputedIndex;
+import io.capstan.sql.plan.Hierarchy;
+import io.capstan.sql.plan.InvertedIndex;
+import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MaterializedQuery;
+import io.capstan.sql.schema.OperatorDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A table's definition in the form that queries use. A table without primary key has a hidden last
+/// column, its row id.
+///
+/// The value of an index entry is the key of its row, without the storage id.
+public final class StoredTable
+        implements BaseTable, ComputedIndex.Owner, InvertedIndex.Owner, Hierarchy.Owner {
+    private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
+
+    private final String schema;
+    private final FetchSize fetchSize = new FetchSize();
+    private final TableDefinition definition;
+    private final RowFormat format;
+    private final List<Column> columns = new ArrayList<>();
+    private final List<Index> indexes = new ArrayList<>();
+    private final List<ComputedIndex> computedIndexes = new ArrayList<>();
+    private final List<InvertedIndex> invertedIndexes = new ArrayList<>();
+    private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
+    private final BitSet allColumns = new BitSet();
+    private final int[] keyPositions;
+    private @Nullable SqlTransaction past;
+    private final @Nullable CatalogNamespace names;
+    private final @Nullable TableTree tree;
+    private @Nullable StoredTable withDescendants;
+    private @Nullable List<KeyFormat> referencedKeys;
+
+    /// Without the indexes on expressions and the partial ones.
+    public StoredTable(String schema, TableDefinition definition) {
+        this(schema, definition, definition.lastColumnNumber(), null, null);
+    }
+
+    /// The table together with its descendants.
+    private StoredTable(StoredTable alone, CatalogNamespace names) {
+        this.names = names;
+        schema = alone.schema;
+        past = alone.past;
+        definition = alone.definition;
+        format = alone.format;
+        columns.addAll(alone.columns.subList(0, definition.columns().size()));
+        keyPositions = new int[] {columns.size(), columns.size() + 1};
+        columns.addAll(List.of(Column.TABLEOID, Column.CTID));
+        indexes.add(
+                new Index(
+                        ROW_ID.name(),
+                        Arrays.stream(keyPositions)
+                                .mapToObj(position -> new Index.Part(position, false, false))
+                                .toList(),
+                        true,
+                        true,
+                        false));
+        tree = new TableTree(this, names);
+    }
+
+    /// Hides the columns after `lastVisibleNumber`. `functions` binds the expressions of indexes.
+    StoredTable(
+            String schema,
+            TableDefinition definition,
+            int lastVisibleNumber,
+            @Nullable Namespace functions,
+            @Nullable CatalogNamespace names) {
+        this.names = names;
+        this.tree = null;
+        this.schema = schema;
+        this.definition = definition;
+        this.format =
+                definition.storage().isKeyValueTable()
+                        ? new KeyValueRowFormat()
+                        : new ColumnRowFormat(definition);
+        for (TableColumn column : definition.columns()) {
+            columns.add(
+                    new Column(
+                            column.name(),
+                            column.type(),
+                            column.number(),
+                            column.notNull(),
+                            column.number() > lastVisibleNumber));
+        }
+        definition.primaryKey().ifPresentOrElse(this::addIndex, this::addRowId);
+        for (IndexDefinition index : definition.indexes()) {
+            if (index.isPrimary() || !index.isValid()) continue;
+            if (index.isSimple()) addIndex(index);
+            else if (functions != null && !appliesUserOperator(index))
+                addComputedIndex(index, functions);
+        }
+        computedIndexes.add(RowLocations.INDEX);
+        allColumns.set(0, columns.size());
+        keyPositions = indexes.getFirst().parts().stream().mapToInt(Index.Part::column).toArray();
+    }
+
+    /// With a transaction, the table has the rows that it had at the time of that.
+    StoredTable readThrough(@Nullable SqlTransaction earlier) {
+        past = earlier;
+        return this;
+    }
+
+    public boolean isOfThePast() {
+        return past != null;
+    }
+
+    private void addRowId() {
+        indexes.add(
+                new Index(
+                        ROW_ID.name(),
+                        List.of(new Index.Part(columns.size(), false, false)),
+                        true,
+                        true,
+                        false));
+        columns.add(ROW_ID);
+    }
+
+    private void addIndex(IndexDefinition index) {
+        indexes.add(describe(index));
+        keyFormats.put(index.name(), KeyFormat.of(definition, index));
+    }
+
+    /// The planner binds an index among built-in objects, where NULLIF would get another `=`.
+    private boolean appliesUserOperator(IndexDefinition index) {
+        return index.expressions().stream()
+                .flatMap(expression -> expression.bindings().objects().stream())
+                .anyMatch(oid ->
+                        names != null
+                                && names.catalog()
+                                        .object(OperatorDefinition.class, oid)
+                                        .isPresent());
+    }
+
+    private void addComputedIndex(IndexDefinition index, Namespace functions) {
+        RowScope scope =
+                StatementBinder.forDefinitions(functions).scope(definition.name(), columns);
+        try {
+            List<Expression> keys = new ArrayList<>();
+            for (IndexDefinition.Part part : index.parts()) {
+                String sql =
+                        part.expression() == null
+                                ? Identifiers.quote(definition.column(part.column()).name())
+                                : part.expression().sql();
+                keys.add(
+                        scope.value(Parser.parseExpression(sql), Clause.INDEX_EXPRESSION)
+                                .expression());
+            }
+            Expression predicate =
+                    index.predicate() == null
+                            ? Constant.TRUE
+                            : scope.condition(
+                                            Parser.parseExpression(index.predicate().sql()),
+                                            Clause.INDEX_PREDICATE)
+                                    .expression();
+            var computed = new ComputedIndex(describe(index), keys, predicate);
+            List<SqlType> types = keys.stream().map(Expression::type).toList();
+            if (!index.method().isInverted()) computedIndexes.add(computed);
+            else if (computed.index().ordered())
+                invertedIndexes.add(new InvertedIndex(computed, InvertedPart.of(index, types)));
+            keyFormats.put(index.name(), new KeyFormat(index.storageId(), index.parts(), types));
+        } catch (SqlException _) {
+            // It uses a column that a view does not see, or that a schema change is replacing.
+        }
+    }
+
+    private Index describe(IndexDefinition index) {
+        List<Index.Part> parts =
+                index.parts().stream()
+                        .map(part ->
+                                new Index.Part(
+                                        definition.position(part.column()),
+                                        part.descending(),
+                                        part.nullsFirst()))
+                        .toList();
+        return new Index(
+                index.name(),
+                parts,
+                index.isPrimary(),
+                index.isUnique(),
+                definition.storage().keyspace().ordered());
+    }
+
+    @Override
+    public String schema() {
+        return schema;
+    }
+
+    @Override
+    public String name() {
+        return definition.name();
+    }
+
+    @Override
+    public int oid() {
+        return definition.oid();
+    }
+
+    @Override
+    public List<Column> columns() {
+        return Collections.unmodifiableList(columns);
+    }
+
+    @Override
+    public List<Index> indexes() {
+        return Collections.unmodifiableList(indexes);
+    }
+
+    @Override
+    public List<ComputedIndex> computedIndexes() {
+        return Collections.unmodifiableList(computedIndexes);
+    }
+
+    @Override
+    public List<InvertedIndex> invertedIndexes() {
+        return Collections.unmodifiableList(invertedIndexes);
+    }
+
+    @Override
+    public boolean covers(Index index, BitSet wanted) {
+        return !index.primary()
+                && !index.equals(RowLocations.INDEX.index())
+                && new IndexEntries(this, index).have(wanted);
+    }
+
+    @Override
+    public StoredTable withDescendants() {
+        if (names == null
+                || tree != null
+                || (!definition.isPartitioned() && names.catalog().children(oid()).isEmpty()))
+            return this;
+        if (withDescendants == null) withDescendants = new StoredTable(this, names);
+        return withDescendants;
+    }
+
+    @Override
+    public boolean isNeverNull(int position) {
+        return columns().get(position).notNull()
+                && (!hasDescendants() || definition().isPartitioned());
+    }
+
+    @Override
+    public boolean hasDescendants() {
+        return tree != null;
+    }
+
+    /// Only if it [has descendants][#hasDescendants].
+    public TableTree tree() {
+        return Objects.requireNonNull(tree);
+    }
+
+    @Override
+    public Hierarchy hierarchy() {
+        return tree().hierarchy();
+    }
+
+    @Override
+    public Bytes tidOf(@Nullable Object[] row) {
+        var locations = new RowLocations(this);
+        return locations.withVersion(
+                tree == null
+                        ? locations.of(row)
+                        : (Bytes) Objects.requireNonNull(row[row.length - 1]),
+                row);
+    }
+
+    @Override
+    public List<Integer> identifyingColumns() {
+        return definition
+                .primaryKey()
+                .map(key -> key.columns().stream().map(definition::position).toList())
+                .orElseGet(BaseTable.super::identifyingColumns);
+    }
+
+    @Override
+    public TableReader reader(StatementContext context) {
+        if (tree != null) return tree.reader(context);
+        return new StoredTableReader(
+                this,
+                past == null
+                        ? ((TableContext) context)
+                                .view()
+                                .reader(
+                                        definition,
+                                        ((TableContext) context).transaction().rows(definition))
+                        : past.rows(definition),
+                fetchSize,
+                context.memory(),
+                ((TableContext) context).pushdown());
+    }
+
+    @Override
+    public boolean isMaterializedView() {
+        return definition.isMaterializedView();
+    }
+
+    void requirePopulated() {
+        MaterializedQuery query = definition.traits().query();
+        if (query == null || query.populated()) return;
+        throw SqlErrors.of(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "materialized view \"%s\" has not been populated",
+                        name())
+                .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+    }
+
+    @Override
+    public boolean acceptsPrograms() {
+        Keyspace keyspace = definition.storage().keyspace();
+        return format instanceof ColumnRowFormat
+                && keyspace.transactional()
+                && !definition.storage().isTemporary()
+                && !KeyspaceNames.isDirectory(keyspace.name());
+    }
+
+    @Override
+    public @Nullable Object missingValue(int position) {
+        return position < definition.columns().size()
+                ? definition.columns().get(position).missingValue()
+                : null;
+    }
+
+    public TableDefinition definition() {
+        return definition;
+    }
+
+    public RowFormat format() {
+        return format;
+    }
+
+    /// The number of values in a row.
+    public int width() {
+        return columns.size();
+    }
+
+    public boolean hasRowId() {
+        return columns.size() > definition.columns().size();
+    }
+
+    public RowCursor scanAll(TableContext context) {
+        return reader(context).scan(allColumns, Integer.MAX_VALUE);
+    }
+
+    public Bytes keyOf(@Nullable Object[] row) {
+        @Nullable Object[] values = new Object[keyPositions.length];
+        for (int i = 0; i < values.length; i++) values[i] = row[keyPositions[i]];
+        return format.key(values);
+    }
+
+    /// The key of the row that an index entry with this value points to.
+    public Bytes rowKey(Bytes entryValue) {
+        return StorageKeys.prefix(definition.storage().id()).concat(entryValue);
+    }
+
+    public @Nullable Object[] decode(Bytes key, Bytes value) {
+        return format.decode(key, value, allColumns);
+    }
+
+    BitSet allColumns() {
+        return allColumns;
+    }
+
+    KeyFormat keyFormat(Index index) {
+        return Objects.requireNonNull(keyFormats.get(index.name()));
+    }
+
+    /// The indexes whose entries the writers of children lock.
+    List<KeyFormat> referencedKeys() {
+        if (referencedKeys == null)
+            referencedKeys =
+                    definition.allIndexes().stream()
+                            .filter(this::isReferenced)
+                            .map(index -> KeyFormat.of(definition, index))
+                            .toList();
+        return referencedKeys;
+    }
+
+    private boolean isReferenced(IndexDefinition index) {
+        if (index.kind() == IndexDefinition.Kind.REFERENCED) return true;
+        if (names == null || index.isPrimary() || !index.isUnique()) return false;
+        List<Integer> oids = names.catalog().withAncestors(definition, index.oid());
+        return names.catalog().referencesToRowsOf(definition).stream()
+                .anyMatch(reference -> oids.contains(reference.key().parentIndexOid()));
+    }
+
+    /// Whether a `ctid` changes with its row. A parent by inheritance lacks columns of its
+    /// children, so the two could not agree on one.
+    boolean hasVersionedTids() {
+        if (definition.columns().size() == 1
+                && definition.primaryKey().isPresent()
+                && !definition.isPartition()
+                && !definition.isPartitioned()) return false;
+        return definition.isPartition()
+                || definition.isPartitioned()
+                || (definition.traits().parentOids().isEmpty()
+                        && (names == null || names.catalog().children(oid()).isEmpty()));
+    }
+}

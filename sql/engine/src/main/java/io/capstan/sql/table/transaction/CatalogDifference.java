@@ -1,0 +1,147 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.NewFormats;
+import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.ViewOptions;
+import io.capstan.sql.store.KvTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Writes the rows that turn one stored catalog into another.
+final class CatalogDifference {
+    private final SqlCatalog before;
+    private final SqlCatalog after;
+    private final String keyspace;
+    private final KvTransaction transaction;
+    private final Set<Integer> onlineOids;
+
+    private CatalogDifference(
+            SqlCatalog before,
+            SqlCatalog after,
+            String keyspace,
+            KvTransaction transaction,
+            Set<Integer> onlineOids) {
+        this.onlineOids = onlineOids;
+        this.before = before;
+        this.after = after;
+        this.keyspace = keyspace;
+        this.transaction = transaction;
+    }
+
+    /// Returns `edited` with the new versions, as it is stored once the transaction commits.
+    static SqlCatalog write(
+            Database database, KvTransaction transaction, SqlCatalog before, SqlCatalog edited) {
+        return write(database, transaction, before, edited, new TreeSet<>());
+    }
+
+    /// The open writers of the tables `onlineOids` can still commit.
+    static SqlCatalog write(
+            Database database,
+            KvTransaction transaction,
+            SqlCatalog before,
+            SqlCatalog edited,
+            Set<Integer> onlineOids) {
+        SqlCatalog after = withVersions(before, edited, database.versionAfter(before), onlineOids);
+        for (TableDefinition table : edited.tables()) {
+            if (NewFormats.needsTraits(table)
+                    && !table.equals(before.entry(table.oid()).orElse(null)))
+                database.store()
+                        .require(
+                                Feature.TABLE_TRAITS,
+                                "this definition of table \"" + table.name() + "\"");
+        }
+        for (CatalogEntry entry : edited.entries()) {
+            if (!entry.equals(before.entry(entry.oid()).orElse(null))
+                    && NewFormats.areUsedBy(entry))
+                database.store().require(Feature.SQL_OBJECTS, "this kind of SQL object or column");
+        }
+        for (ViewDefinition view : edited.views()) {
+            if (!ViewOptions.of(edited, view.oid()).equals(ViewOptions.of(before, view.oid())))
+                database.store().require(Feature.TABLE_TRAITS, "a view with options");
+        }
+        var difference =
+                new CatalogDifference(before, after, database.keyspace(), transaction, onlineOids);
+        before.entries().forEach(difference::removeUnused);
+        after.entries().forEach(difference::writeIfChanged);
+        transaction.put(
+                database.keyspace(), StorageKeys.CATALOG_VERSION, Bytes.ofLong(after.version()));
+        return after;
+    }
+
+    private static SqlCatalog withVersions(
+            SqlCatalog before, SqlCatalog edited, long version, Set<Integer> onlineOids) {
+        List<CatalogEntry> entries = new ArrayList<>(edited.entries());
+        for (TableDefinition table : edited.tables()) {
+            CatalogEntry old = before.entry(table.oid()).orElse(null);
+            ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
+            if (table.equals(old)
+                    && !AccessList.isNarrowedForWriters(before, edited, table)
+                    && before.childrenConcerningWriters(table.oid())
+                            .equals(edited.childrenConcerningWriters(table.oid()))
+                    && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))
+                continue;
+            entries.add(
+                    table.withVersion(
+                            onlineOids.contains(table.oid())
+                                    ? onlineVersion(before, table)
+                                    : version));
+            for (ForeignKey key : table.foreignKeys()) {
+                // Writers of the parent must learn of a new foreign key before they delete a row.
+                boolean known =
+                        old instanceof TableDefinition child && child.foreignKeys().contains(key);
+                if (!known) entries.add(edited.table(key.parentOid()).withVersion(version));
+            }
+        }
+        return new SqlCatalog(version, entries);
+    }
+
+    /// The version stays if its place does: then the change makes no difference to writers.
+    private static long onlineVersion(SqlCatalog before, TableDefinition table) {
+        TableVersionRow old = TableVersionRow.of(before.table(table.oid()));
+        return TableVersionRow.of(table).equals(old) ? old.version() : old.version() + 1;
+    }
+
+    private void writeIfChanged(CatalogEntry entry) {
+        boolean stored =
+                before.version() != 0 && entry.equals(before.entry(entry.oid()).orElse(null));
+        if (stored) return;
+        transaction.put(
+                keyspace, StorageKeys.catalogEntry(entry.oid()), CatalogCodec.encode(entry));
+        if (!(entry instanceof TableDefinition table) || !TableVersionRow.existsFor(table)) return;
+        TableVersionRow row = TableVersionRow.of(table);
+        if (before.entry(table.oid()).isEmpty()) row.write(transaction);
+        else if (!onlineOids.contains(table.oid())) row.replace(transaction);
+        else if (table.version() != before.table(table.oid()).version()) row.write(transaction);
+    }
+
+    private void removeUnused(CatalogEntry old) {
+        CatalogEntry now = after.entry(old.oid()).orElse(null);
+        if (now == null) transaction.delete(keyspace, StorageKeys.catalogEntry(old.oid()));
+        if (old instanceof TableDefinition table
+                && TableVersionRow.existsFor(table)
+                && !(now instanceof TableDefinition stayed
+                        && stayed.storage().keyspace().equals(table.storage().keyspace()))) {
+            TableVersionRow.of(table).delete(transaction);
+            TableVersionRow.of(table).predecessor().delete(transaction);
+        }
+        if (old instanceof SequenceDefinition sequence
+                && !(now instanceof SequenceDefinition kept
+                        && kept.counterId() == sequence.counterId())) {
+            transaction.delete(keyspace, StorageKeys.sequenceCounter(sequence.counterId()));
+        }
+    }
+}

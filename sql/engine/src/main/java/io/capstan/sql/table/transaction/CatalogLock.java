@@ -1,0 +1,126 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction's right to change the catalog.
+///
+/// | its first schema statement | the gate | the catalog's version |
+/// | --- | --- | --- |
+/// | concerns relations, or creates or grants something | shared | locked at the commit |
+/// | any other; the cleaner, a restore, a rename | exclusive | locked at once |
+///
+/// Those who share the gate [merge][CatalogEdits] each other's commits into their own edits. They
+/// wait for each other only where their [claims][CatalogClaims] or table locks conflict.
+///
+/// Invariant: nothing else is merged, even if the gate was lost. A cleaner, for one, may have
+/// removed what the transaction has loaded. So each of these commits records the unbroken run of
+/// versions that they have made, unless nobody else is there to ask.
+final class CatalogLock {
+
+    private final Database database;
+    private final KvTransaction store;
+    private boolean sharesGate;
+    private boolean holdsVersion;
+
+    CatalogLock(Database database, KvTransaction store) {
+        this.database = database;
+        this.store = store;
+    }
+
+    /// Whether others can change the catalog meanwhile.
+    boolean isShared() {
+        return sharesGate && !holdsVersion;
+    }
+
+    /// Takes a new snapshot, and returns the newest version row.
+    @Nullable Bytes acquire(boolean admitsOthers) {
+        if (holdsVersion
+                || !(sharesGate || (admitsOthers && database.allowsParallelSchemaChanges())))
+            return acquireVersion();
+        store.lock(database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.SHARED);
+        sharesGate = true;
+        store.beginStatement();
+        return store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
+    }
+
+    /// The same, and keeps all other schema changes from committing.
+    @Nullable Bytes acquireVersion() {
+        store.lock(
+                database.keyspace(),
+                StorageKeys.SCHEMA_GATE,
+                sharesGate ? KvTransaction.LockMode.SHARED : KvTransaction.LockMode.EXCLUSIVE);
+        store.beginStatement();
+        Bytes version =
+                store.lock(
+                        database.keyspace(),
+                        StorageKeys.CATALOG_VERSION,
+                        KvTransaction.LockMode.EXCLUSIVE);
+        holdsVersion = true;
+        store.beginStatement();
+        return version;
+    }
+
+    /// Waits for the transactions whose claims conflict with these. Nobody else knows an object
+    /// that is not `committed`.
+    void lock(CatalogClaims claims, SqlCatalog committed) {
+        Predicate<CatalogClaims.Claim> isKnown = claim -> committed.hasObjectOrPart(claim.oid());
+        lock(claims.exclusive().stream().filter(isKnown), KvTransaction.LockMode.EXCLUSIVE);
+        lock(claims.shared().stream().filter(isKnown), KvTransaction.LockMode.SHARED);
+    }
+
+    /// Makes a REVOKE on the tables that are locked for more than a reference wait. It would fail
+    /// the transaction.
+    void keepPrivileges(TableLocks tables) {
+        if (isShared())
+            lock(
+                    tables.lockedOids().stream()
+                            .filter(oid -> tables.mode(oid) != TableLockMode.ACCESS_SHARE)
+                            .map(CatalogClaims::privileges),
+                    KvTransaction.LockMode.SHARED);
+    }
+
+    private void lock(Stream<CatalogClaims.Claim> claims, KvTransaction.LockMode mode) {
+        List<Bytes> keys = claims.map(CatalogClaims.Claim::key).sorted().toList();
+        if (!keys.isEmpty()) store.lockAll(database.keyspace(), keys, mode);
+    }
+
+    /// `newest` is the catalog in the snapshot.
+    boolean mayMerge(SqlCatalog base, SqlCatalog newest) {
+        return sharesGate && startOfRun(newest) <= base.version();
+    }
+
+    void recordCommit(SqlCatalog base, SqlCatalog published) {
+        if (sharesGate && !isAlone())
+            store.put(
+                    database.keyspace(),
+                    StorageKeys.MERGEABLE_VERSIONS,
+                    Bytes.ofLong(startOfRun(base)).concat(Bytes.ofLong(published.version())));
+    }
+
+    private boolean isAlone() {
+        try {
+            store.lockNoWait(
+                    database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.EXCLUSIVE);
+            return true;
+        } catch (KvException refusal) {
+            if (refusal.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw refusal;
+            return false;
+        }
+    }
+
+    private long startOfRun(SqlCatalog last) {
+        Bytes run = store.get(database.keyspace(), StorageKeys.MERGEABLE_VERSIONS);
+        return run != null && run.longAt(Long.BYTES) == last.version()
+                ? run.longAt(0)
+                : last.version();
+    }
+}

@@ -1,0 +1,308 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One database as a session reaches it: its stored catalog, its ids, and short transactions that
+/// commit independently of the session's own.
+public final class Database {
+    /// As in PostgreSQL, smaller oids belong to built-in objects.
+    private static final int FIRST_ID = 16_384;
+
+    private static final int IDS_PER_RESERVATION = 64;
+
+    /// After this many conflicts, a separate transaction fails the statement with 40001.
+    private static final int MAX_ATTEMPTS = 20;
+
+    /// A cycle that comes back so often runs through the session's other locks, which only its
+    /// statement can give up.
+    private static final int MAX_DEADLOCKS = 3;
+
+    /// How many of the last written tables a session remembers.
+    private static final int MAX_RECENT_TABLES = 8;
+
+    private final KvDatabase store;
+    private final String name;
+    private final String keyspace;
+    private final CatalogCache cache;
+    private final WaitLimit waitLimit;
+    private final LongSupplier unixMicros;
+    private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
+    private final TemporaryObjects temporary = new TemporaryObjects();
+    final ReadableKeyspaces readable;
+    private long publishedVersion = -1;
+    private boolean allowsParallelChanges;
+    private int nextId;
+    private int reservedUntil;
+
+    public Database(
+            KvDatabase store,
+            String name,
+            CatalogCache cache,
+            WaitLimit waitLimit,
+            LongSupplier unixMicros) {
+        this.store = store;
+        this.name = name;
+        this.keyspace = KeyspaceNames.ofDatabase(name);
+        this.readable = new ReadableKeyspaces(keyspace);
+        this.cache = cache;
+        this.waitLimit = waitLimit;
+        this.unixMicros = unixMicros;
+    }
+
+    /// Creates an empty database unless it exists.
+    public static void create(KvDatabase store, String name) {
+        store.createKeyspace(
+                KeyspaceNames.ofDatabase(name), Collections.singletonMap("partitioning", "range"));
+    }
+
+    public KvDatabase store() {
+        return store;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public String keyspace() {
+        return keyspace;
+    }
+
+    public TemporaryObjects temporary() {
+        return temporary;
+    }
+
+    /// The newest catalog known without a read. It may be out of date.
+    public SqlCatalog cachedCatalog() {
+        return cache.get(name);
+    }
+
+    /// That of any database, read in a transaction of its own.
+    public SqlCatalog newestCatalogOf(String database) {
+        Database other =
+                database.equals(name)
+                        ? this
+                        : new Database(store, database, cache, waitLimit, this::unixMicros);
+        return other.computeSeparately(other::readCatalog);
+    }
+
+    /// A number for an oid, storage id or counter. It is never given out again, even after a
+    /// rollback, because rows may already have been written under it.
+    public int newId() {
+        if (temporary.areBeingEdited()) return temporary.newId();
+        if (nextId == reservedUntil) {
+            nextId = computeSeparately(this::reserveIds);
+            reservedUntil = nextId + IDS_PER_RESERVATION;
+        }
+        return nextId++;
+    }
+
+    /// Drops the reserved ids unless this session made the catalog. Otherwise the database may have
+    /// been dropped and created again, and have given them to others.
+    void beginSchemaChange(SqlCatalog base) {
+        if (base.version() != publishedVersion) nextId = reservedUntil;
+    }
+
+    boolean allowsParallelSchemaChanges() {
+        try {
+            if (!allowsParallelChanges)
+                store.require(Feature.PARALLEL_SCHEMA_CHANGES, "parallel schema changes");
+            allowsParallelChanges = true;
+        } catch (KvException | SqlException _) {
+            // One change at a time always works.
+        }
+        return allowsParallelChanges;
+    }
+
+    void endSchemaChange(SqlCatalog published) {
+        publishedVersion = published.version();
+        cache.offer(name, published);
+    }
+
+    /// A number for `txid_current()`, larger than all earlier ones. It follows the clock, so that a
+    /// restored database does not repeat those that its rows have.
+    public long newTransactionNumber() {
+        store.require(Feature.SQL_OBJECTS, "the number of a transaction");
+        return computeSeparately(transaction -> {
+            Bytes last =
+                    transaction.lock(
+                            keyspace,
+                            StorageKeys.TRANSACTION_NUMBER,
+                            KvTransaction.LockMode.EXCLUSIVE);
+            long next = Math.max(last == null ? 1 : last.longAt(0) + 1, unixMicros());
+            transaction.put(keyspace, StorageKeys.TRANSACTION_NUMBER, Bytes.ofLong(next));
+            return next;
+        });
+    }
+
+    private int reserveIds(KvTransaction transaction) {
+        Bytes stored =
+                transaction.lock(keyspace, StorageKeys.NEXT_ID, KvTransaction.LockMode.EXCLUSIVE);
+        long first = stored == null ? FIRST_ID : stored.longAt(0);
+        transaction.put(keyspace, StorageKeys.NEXT_ID, Bytes.ofLong(first + IDS_PER_RESERVATION));
+        return Math.toIntExact(first);
+    }
+
+    public WaitLimit waitLimit() {
+        return waitLimit;
+    }
+
+    /// For all transactions that use the rows of tables.
+    KvTransaction begin(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        return new PartitionedTransaction(store.begin(isolation, readOnly, level, limit));
+    }
+
+    /// The catalog in the transaction's snapshot.
+    SqlCatalog readCatalog(KvTransaction transaction) {
+        return readCatalog(transaction, transaction.get(keyspace, StorageKeys.CATALOG_VERSION));
+    }
+
+    /// The catalog whose version row has this value in the transaction's snapshot.
+    SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
+        if (versionRow == null) return SqlCatalog.INITIAL;
+        SqlCatalog cached = cachedCatalog();
+        if (cached.version() == StoredCatalog.version(versionRow)) return cached;
+        KvScan scan =
+                KvScan.ofPrefix(keyspace, StorageKeys.CATALOG_ENTRIES, KvCursor.MAX_PAGE_ROWS);
+        List<CatalogEntry> entries = definitions(new KvCursor(transaction::scan, scan).readAll());
+        var catalog = new SqlCatalog(StoredCatalog.version(versionRow), entries);
+        cache.offer(name, catalog);
+        return catalog;
+    }
+
+    public long unixMicros() {
+        return unixMicros.getAsLong();
+    }
+
+    /// Only tables in the catalog's keyspace, which one request can read together.
+    Set<TableVersionRow> recentlyWritten() {
+        return recentlyWritten;
+    }
+
+    void noteWritten(TableVersionRow table) {
+        if (table.keyspace().equals(keyspace)) recentlyWritten.addLast(table);
+        if (recentlyWritten.size() > MAX_RECENT_TABLES) recentlyWritten.removeFirst();
+    }
+
+    void forgetWritten() {
+        recentlyWritten.clear();
+    }
+
+    /// Versions follow the clock, so a database that is dropped and created again does not repeat a
+    /// version that some node has cached. They rise by at least two, so that only an online change
+    /// gives a table its version plus one.
+    long versionAfter(SqlCatalog catalog) {
+        return Math.max(catalog.version() + 2, unixMicros.getAsLong());
+    }
+
+    /// Runs `work` in a transaction of its own. It runs again after a conflict or an unknown
+    /// commit, so a repetition must be harmless.
+    <T> T computeSeparately(Function<KvTransaction, T> work) {
+        return repeat(() -> {
+            KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, waitLimit);
+            try {
+                T result = work.apply(transaction);
+                transaction.commit();
+                return result;
+            } finally {
+                transaction.rollback();
+            }
+        });
+    }
+
+    /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
+    @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, Bytes> change) {
+        return repeat(() ->
+                        Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))
+                .orElse(null);
+    }
+
+    private <T> T repeat(Supplier<T> transaction) {
+        for (int attempt = 1, deadlocks = 0; ; attempt++) {
+            try {
+                return transaction.get();
+            } catch (KvException failure) {
+                if (failure.kind() == KvException.Kind.DEADLOCK && ++deadlocks == MAX_DEADLOCKS)
+                    throw failure;
+
+                if (!failure.isConflict() && failure.kind() != KvException.Kind.UNKNOWN_COMMIT)
+                    throw failure;
+                // The user's transaction has not committed, so its outcome is not unknown.
+                if (attempt == MAX_ATTEMPTS)
+                    throw new KvException(KvException.Kind.SERIALIZATION, failure.getMessage());
+            }
+        }
+    }
+
+    /// [#computeSeparately] without a result.
+    void runSeparately(Consumer<KvTransaction> work) {
+        var _ =
+                computeSeparately(transaction -> {
+                    work.accept(transaction);
+                    return true;
+                });
+    }
+
+    /// Runs optional `work` once, in a transaction of its own. Returns whether it surely committed.
+    boolean trySeparately(long lockTimeoutMillis, Consumer<KvTransaction> work) {
+        var limit = new LockTimeout(lockTimeoutMillis);
+        KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, limit);
+        try {
+            work.accept(transaction);
+            transaction.commit();
+            return true;
+        } catch (KvException _) {
+            return false;
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    /// Ignores cancellation, so that a cancelled statement can still clean up.
+    private record LockTimeout(long lockTimeoutMillis) implements WaitLimit {
+        @Override
+        public void check() {}
+    }
+
+    /// The definitions among the rows that a session has found in the place of the entries.
+    private List<CatalogEntry> definitions(List<KvPage.Entry> rows) {
+        List<CatalogEntry> entries = new ArrayList<>();
+        for (KvPage.Entry row : rows) {
+            if (row.key().equals(StoredCatalog.RESTORE_MARK))
+                throw StoredCatalog.beingRestored(name);
+            if (StoredCatalog.isEntry(row.key())) entries.add(CatalogCodec.decode(row.value()));
+            else DatabaseRename.requireOwnName(this, row.value());
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,233 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.PartitionFormat;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What a transaction holds once it changes the schema: the catalog's lock, table locks, and
+/// storage that nobody else can see yet. A rollback to a savepoint keeps all of these.
+///
+/// The catalog's rows are written only at the commit; until then the changes are in memory.
+public final class SchemaChange {
+
+    private final Database database;
+    private final KvTransaction transaction;
+    private final Runnable afterTableLock;
+    private SqlCatalog base;
+    private final boolean seesLaterCommits;
+    private final TableLocks locks;
+    private final LoadHeartbeat heartbeat;
+    private final Set<Integer> fencedOids = new TreeSet<>();
+    private final Set<Integer> onlineOids = new TreeSet<>();
+    private final Map<Integer, String> newStorage = new LinkedHashMap<>();
+    private final Set<Integer> recordedAsGarbage = new TreeSet<>();
+    private final Map<Integer, Bytes> highestLoadedKeys = new LinkedHashMap<>();
+
+    /// Storage that is newer than every savepoint, and has no writes in the transaction's buffer.
+    private final Set<Integer> loadable = new TreeSet<>();
+
+    private int unpublishedId = -1;
+
+    SchemaChange(
+            Database database,
+            KvTransaction transaction,
+            SqlCatalog base,
+            Isolation isolation,
+            TableLocks locks,
+            Runnable afterTableLock) {
+        this.afterTableLock = afterTableLock;
+        this.locks = locks;
+        this.database = database;
+        this.transaction = transaction;
+        this.base = base;
+        this.heartbeat = new LoadHeartbeat(database);
+        this.seesLaterCommits = isolation == Isolation.READ_COMMITTED;
+    }
+
+    /// The commits of others were merged into the edits.
+    void rebase(SqlCatalog later) {
+        base = later;
+    }
+
+    /// For keys that belong to no partition.
+    public int newStorageId(Keyspace keyspace) {
+        return newStorageId(keyspace, Optional.empty());
+    }
+
+    /// `partitions`: the type of the first value of its keys, if that names their partition.
+    public int newStorageId(Keyspace keyspace, Optional<PartitionFormat> partitions) {
+        int id = database.newId();
+        if (keyspace.equals(TableStorage.temporary(id).keyspace())) return id;
+        while (KeyspaceNames.isDirectory(keyspace.name())
+                && !PartitionedKeys.formatOf(keyspace.name(), id).equals(partitions))
+            id = database.newId();
+        newStorage.put(id, keyspace.name());
+        if (seesLaterCommits && keyspace.transactional()) loadable.add(id);
+        return id;
+    }
+
+    /// Makes sure that the storage, and its keyspace if nothing else uses it, are removed if this
+    /// transaction never commits.
+    public void recordAsGarbage(List<Integer> storageIds) {
+        if (recordedAsGarbage.containsAll(storageIds)) return;
+        database.runSeparately(separate ->
+                storageIds.forEach(id ->
+                        putGarbage(separate, id, Objects.requireNonNull(newStorage.get(id)))));
+        recordedAsGarbage.addAll(storageIds);
+    }
+
+    /// Keeps other transactions from committing writes to the table, and moves the snapshot past
+    /// all writes that they have committed.
+    public void excludeWriters(TableDefinition table) {
+        if (!table.storage().keyspace().transactional()) {
+            throw SqlException.unsupported(
+                            "checking or rewriting the rows of non-transactional table \""
+                                    + table.name()
+                                    + "\"")
+                    .withDetail("Its writers cannot be paused, because it has no transactions.");
+        }
+        int oid = table.oid();
+        if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
+        locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
+        afterTableLock.run();
+        locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);
+        locks.fences().requireOwn(oid, transaction);
+        fencedOids.add(oid);
+        transaction.beginStatement();
+    }
+
+    /// Lets the open writers of the table commit although its indexes change. The transaction must
+    /// change nothing else of it.
+    public void keepWriters(TableDefinition table) {
+        locks.lock(
+                base.table(table.oid()),
+                TableLockMode.SHARE_UPDATE_EXCLUSIVE,
+                TableLocks.Wait.ALONE_IF_POSSIBLE);
+        onlineOids.add(table.oid());
+    }
+
+    public boolean keepsWriters(int tableOid) {
+        return onlineOids.contains(tableOid);
+    }
+
+    /// Locks the tables and views that `edited` changes. That stops only those who hold or ask for
+    /// a table lock.
+    void lockChanged(SqlCatalog edited) {
+        SchemaLocks.modesFor(base, edited)
+                .forEach((oid, mode) ->
+                        locks.lock(
+                                (RelationDefinition) base.entry(oid).orElseThrow(),
+                                mode,
+                                TableLocks.Wait.ALONE_IF_POSSIBLE));
+    }
+
+    /// [#excludeWriters] if `edited` has changed or dropped the table, or renamed its schema.
+    /// Tables without transactions are left out, since no commit includes their rows.
+    void excludeWritersIfChanged(int tableOid, SqlCatalog edited) {
+        if (base.entry(tableOid).orElse(null) instanceof TableDefinition table
+                && TableVersionRow.existsFor(table)
+                && (differs(tableOid, edited) || differs(table.schemaOid(), edited)))
+            excludeWriters(table);
+    }
+
+    private boolean differs(int oid, SqlCatalog edited) {
+        return !keepsWriters(oid) && !base.entry(oid).equals(edited.entry(oid));
+    }
+
+    Optional<BulkLoad> load(Keyspace keyspace, List<Integer> storageIds) {
+        if (storageIds.isEmpty() || !loadable.containsAll(storageIds)) return Optional.empty();
+        recordAsGarbage(storageIds);
+        return Optional.of(new BulkLoad(database, keyspace.name(), heartbeat, highestLoadedKeys));
+    }
+
+    /// Whether the table's rows are being copied to new storage without transactions.
+    boolean movesRowsOf(TableDefinition table) {
+        return table.storage().id() == unpublishedId;
+    }
+
+    /// Runs the copy of a table's rows to its new storage, which may have no transactions.
+    public void moveRows(TableDefinition table, Runnable copy) {
+        if (!table.storage().keyspace().transactional()) unpublishedId = table.storage().id();
+        try {
+            copy.run();
+        } finally {
+            unpublishedId = -1;
+        }
+    }
+
+    void forbidLoading(List<Integer> storageIds) {
+        storageIds.forEach(loadable::remove);
+    }
+
+    void forbidAllLoading() {
+        loadable.clear();
+    }
+
+    /// Buffers the writes that publish `edited`, and returns the catalog that they store.
+    SqlCatalog publish(SqlCatalog edited) {
+        Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
+        unused.putAll(StoredCatalog.storageOf(base));
+        for (int id : StoredCatalog.storageOf(edited).keySet()) {
+            unused.remove(id);
+            if (recordedAsGarbage.contains(id)) deleteGarbage(id);
+        }
+        unused.forEach((id, keyspace) -> {
+            if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
+        });
+        heartbeat.endWithCommit(transaction);
+        // An earlier statement may have guessed a version, and the commit verifies what it
+        // overwrites.
+        if (seesLaterCommits) {
+            var _ = transaction.getAll(database.keyspace(), lockedVersionRows());
+        }
+        return CatalogDifference.write(database, transaction, base, edited, onlineOids);
+    }
+
+    private List<Bytes> lockedVersionRows() {
+        return base.tables().stream()
+                .filter(table -> locks.mode(table.oid()) != null)
+                .map(TableVersionRow::of)
+                .filter(row -> row.keyspace().equals(database.keyspace()))
+                .map(TableVersionRow::key)
+                .toList();
+    }
+
+    static KvException conflict() {
+        return new KvException(
+                KvException.Kind.SERIALIZATION,
+                "could not serialize access due to a concurrent schema change or table lock");
+    }
+
+    /// The record is newer than a snapshot above READ COMMITTED, and the lock moves that past it.
+    private void deleteGarbage(int storageId) {
+        Bytes key = StorageKeys.garbage(storageId);
+        if (!seesLaterCommits)
+            transaction.lock(database.keyspace(), key, KvTransaction.LockMode.EXCLUSIVE);
+        transaction.delete(database.keyspace(), key);
+    }
+
+    private void putGarbage(KvTransaction writer, int storageId, String keyspace) {
+        writer.put(database.keyspace(), StorageKeys.garbage(storageId), Bytes.utf8(keyspace));
+    }
+}

@@ -1,0 +1,209 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.SequenceCounter;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.store.KvTransaction;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The sequences as one session uses them. Values are reserved in separate transactions, so a
+/// rollback never returns a value and sessions do not wait for each other's commits.
+///
+/// Every reservation waits for a commit, which the sessions of a node share. A statement that needs
+/// many values therefore reserves growing blocks, and returns the unused rest at its end unless
+/// another session has reserved since.
+public final class Sequences {
+    private static final int GROWTH = 32;
+    private static final int MAX_STATEMENT_BLOCK = 8192;
+    private static final long RETURN_LOCK_TIMEOUT_MILLIS = 50;
+
+    /// The `count` values from `first`.
+    private record Block(SequenceDefinition sequence, long first, long count) {
+        long last() {
+            return first + (count - 1) * sequence.options().increment();
+        }
+
+        Block rest() {
+            return new Block(sequence, first + sequence.options().increment(), count - 1);
+        }
+    }
+
+    private final Database database;
+    private final Map<Integer, Block> reserved = new LinkedHashMap<>();
+    private final Map<Integer, Long> blockSizeInStatement = new LinkedHashMap<>();
+    private final Map<Integer, Long> currentValues = new LinkedHashMap<>();
+    private int lastUsedOid;
+
+    public Sequences(Database database) {
+        this.database = database;
+    }
+
+    public long nextValue(SequenceDefinition sequence) {
+        Block block = reserved.get(sequence.oid());
+        if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
+            long size =
+                    blockSizeInStatement.merge(
+                            sequence.oid(),
+                            1L,
+                            (old, _) -> Math.min(old * GROWTH, MAX_STATEMENT_BLOCK));
+            block = reserve(sequence, Math.max(size, sequence.options().cache()));
+        }
+        reserved.put(sequence.oid(), block.rest());
+        currentValues.put(sequence.oid(), block.first());
+        lastUsedOid = sequence.oid();
+        return block.first();
+    }
+
+    public long currentValue(SequenceDefinition sequence) {
+        Long value = currentValues.get(sequence.oid());
+        if (value != null) return value;
+        throw SqlErrors.of(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "currval of sequence \"%s\" is not yet defined in this session",
+                sequence.name());
+    }
+
+    /// That of [#lastValue].
+    public int lastUsedOid() {
+        return lastUsedOid;
+    }
+
+    public long lastValue() {
+        Long value = currentValues.get(lastUsedOid);
+        if (value != null) return value;
+        throw new SqlException(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "lastval is not yet defined in this session");
+    }
+
+    public void set(SequenceDefinition sequence, SequenceCounter counter) {
+        SequenceDefinition.Options options = sequence.options();
+        if (counter.lastValue() < options.min() || counter.lastValue() > options.max()) {
+            throw SqlErrors.of(
+                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                    "setval: value %s is out of bounds for sequence \"%s\" (%s..%s)",
+                    counter.lastValue(),
+                    sequence.name(),
+                    options.min(),
+                    options.max());
+        }
+        reserved.remove(sequence.oid());
+        if (SchemaDefinition.isTemporary(sequence.oid()))
+            database.temporary().setCounter(sequence, counter);
+        else database.runSeparately(separate -> write(separate, sequence, counter));
+        if (counter.called()) currentValues.put(sequence.oid(), counter.lastValue());
+    }
+
+    public SequenceCounter read(SequenceDefinition sequence) {
+        if (SchemaDefinition.isTemporary(sequence.oid()))
+            return database.temporary().counter(sequence);
+        return database.computeSeparately(separate ->
+                SequenceCounter.decode(sequence, separate.get(database.keyspace(), key(sequence))));
+    }
+
+    /// The last reserved value of each sequence that has given out any, by oid.
+    public Map<Integer, Long> lastValues(List<SequenceDefinition> sequences) {
+        List<Bytes> keys = sequences.stream().map(Sequences::key).toList();
+        Map<Integer, Long> values = new LinkedHashMap<>();
+        if (keys.isEmpty()) return values;
+        List<@Nullable Bytes> stored =
+                database.computeSeparately(separate -> separate.getAll(database.keyspace(), keys));
+        for (int i = 0; i < keys.size(); i++) {
+            SequenceCounter counter =
+                    SchemaDefinition.isTemporary(sequences.get(i).oid())
+                            ? read(sequences.get(i))
+                            : SequenceCounter.decode(sequences.get(i), stored.get(i));
+            if (counter.called()) values.put(sequences.get(i).oid(), counter.lastValue());
+        }
+        return values;
+    }
+
+    /// Whether [#endStatement] has something to do.
+    public boolean isInStatement() {
+        return !blockSizeInStatement.isEmpty();
+    }
+
+    /// Returns what the statement reserved beyond the `CACHE` of each sequence.
+    public void endStatement() {
+        blockSizeInStatement.forEach((oid, size) -> {
+            Block unused = reserved.get(oid);
+            if (unused == null
+                    || unused.count() == 0
+                    || size <= unused.sequence().options().cache()) return;
+            reserved.remove(oid);
+            database.trySeparately(
+                    RETURN_LOCK_TIMEOUT_MILLIS, separate -> giveBack(separate, unused));
+        });
+        blockSizeInStatement.clear();
+    }
+
+    /// `DISCARD SEQUENCES`.
+    public void forget() {
+        reserved.clear();
+        currentValues.clear();
+    }
+
+    private Block reserve(SequenceDefinition sequence, long wanted) {
+        if (SchemaDefinition.isTemporary(sequence.oid())) {
+            Block one = blockAfter(sequence, read(sequence), 1);
+            database.temporary().setCounter(sequence, new SequenceCounter(one.first(), true));
+            return one;
+        }
+        Bytes before =
+                database.getAndUpdate(
+                        key(sequence),
+                        stored ->
+                                advance(sequence, SequenceCounter.decode(sequence, stored), wanted)
+                                        .encode());
+        return blockAfter(sequence, SequenceCounter.decode(sequence, before), wanted);
+    }
+
+    private static SequenceCounter advance(
+            SequenceDefinition sequence, SequenceCounter counter, long wanted) {
+        return counter.isExhausted(sequence.options())
+                ? counter
+                : new SequenceCounter(blockAfter(sequence, counter, wanted).last(), true);
+    }
+
+    private static Block blockAfter(
+            SequenceDefinition sequence, SequenceCounter counter, long wanted) {
+        long first = counter.nextValue(sequence);
+        return new Block(
+                sequence,
+                first,
+                1 + SequenceCounter.valuesAfter(first, sequence.options(), wanted - 1));
+    }
+
+    private void giveBack(KvTransaction transaction, Block unused) {
+        SequenceDefinition sequence = unused.sequence();
+        if (!lock(transaction, sequence).equals(new SequenceCounter(unused.last(), true))) return;
+        write(
+                transaction,
+                sequence,
+                new SequenceCounter(unused.first() - sequence.options().increment(), true));
+    }
+
+    private SequenceCounter lock(KvTransaction transaction, SequenceDefinition sequence) {
+        return SequenceCounter.decode(
+                sequence,
+                transaction.lock(
+                        database.keyspace(), key(sequence), KvTransaction.LockMode.EXCLUSIVE));
+    }
+
+    private void write(
+            KvTransaction transaction, SequenceDefinition sequence, SequenceCounter counter) {
+        transaction.put(database.keyspace(), key(sequence), counter.encode());
+    }
+
+    private static Bytes key(SequenceDefinition sequence) {
+        return StorageKeys.sequenceCounter(sequence.counterId());
+    }
+}

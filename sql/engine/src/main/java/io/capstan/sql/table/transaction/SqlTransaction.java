@@ -1,0 +1,603 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvSnapshot;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction of the store with the catalog that it sees.
+///
+/// It starts with the cached catalog. If that is out of date, or a table is fenced, a read fails
+/// with `EXPECTATION_FAILED`; the session then calls [#recover] and runs the statement again.
+public final class SqlTransaction {
+    /// A state to which the transaction can return.
+    public static final class Savepoint {
+        private final int writes;
+        private final int dependencies;
+        private long rowLocks;
+        private final boolean hadTableLocks;
+        private final SqlCatalog base;
+        private final @Nullable SqlCatalog edited;
+        private final TemporaryObjects.Savepoint temporary;
+
+        private Savepoint(SqlTransaction transaction) {
+            temporary = transaction.database.temporary().savepoint();
+            writes = transaction.store.savepoint();
+            dependencies = transaction.checks.written().size();
+            base = transaction.schema.committed();
+            edited = transaction.schema.edited();
+            hadTableLocks = !transaction.tableLocks.isEmpty();
+        }
+    }
+
+    private final Database database;
+    private final KvTransaction store;
+    private final Isolation isolation;
+    private final @Nullable Consistency level;
+    private final SchemaChecks checks;
+    private final StatementReads reads;
+    private final TableLocks tableLocks;
+    private final TableDependencies dependencies;
+    private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
+    private final OpenRemovals removals;
+    private final TransactionCatalog schema;
+    private final SkippedLocks skipped = new SkippedLocks();
+    private boolean needsNoCatalogRead;
+    private boolean inBlock;
+    private boolean protectsTables;
+    private boolean hasFixedSnapshot;
+    private boolean readsThePast;
+    private boolean isDump;
+    private int heldSnapshots;
+
+    public SqlTransaction(
+            Database database,
+            TableLocks tableLocks,
+            Isolation isolation,
+            boolean readOnly,
+            @Nullable Consistency level) {
+        this.database = database;
+        this.isolation = isolation;
+        this.level = level;
+
+        this.store = database.begin(isolation, readOnly, level, database.waitLimit());
+        this.checks = new SchemaChecks(database, store, isolation, tableLocks);
+        this.tableLocks = tableLocks;
+        this.removals = new OpenRemovals(database, store);
+
+        this.dependencies = new TableDependencies(database, checks, tableLocks);
+        this.schema =
+                new TransactionCatalog(
+                        database, store, isolation, checks, tableLocks, dependencies);
+        this.reads = new StatementReads(database.waitLimit());
+        store.freshness().cover(this::readableKeyspaces);
+    }
+
+    /// Those in which its snapshots are fresh.
+    public List<String> readableKeyspaces() {
+        return database.readable.with(schema.permanentCatalog());
+    }
+
+    /// Whether the present statement would start again after a stale snapshot. Schema changes do
+    /// not, because they load rows outside the transaction.
+    public void allowRestart(boolean isAllowed) {
+        store.freshness().allowRestart(isAllowed && !schema.isChanging());
+    }
+
+    /// A read-only transaction that sees the catalog and the rows of an earlier time.
+    public static SqlTransaction asOf(Database database, TableLocks tableLocks, long unixMillis) {
+        return reading(database, tableLocks, store -> store.readBefore(unixMillis));
+    }
+
+    /// The same for a snapshot that a transaction of any session has [exported][#exportSnapshot].
+    public static SqlTransaction withSnapshot(
+            Database database, TableLocks tableLocks, long exported) {
+        return reading(database, tableLocks, store -> store.useSnapshot(exported));
+    }
+
+    public long exportSnapshot() {
+        var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+        store.freshness().settle();
+        return store.exportSnapshot();
+    }
+
+    /// Lets a dump, which always runs in a block, read tables without transactions as they are now.
+    public void beDump() {
+        isDump = true;
+    }
+
+    private static SqlTransaction reading(
+            Database database, TableLocks tableLocks, Consumer<KvTransaction> choice) {
+        var past = new SqlTransaction(database, tableLocks, Isolation.SNAPSHOT, true, null);
+        try {
+            choice.accept(past.store);
+            past.schema.readFromSnapshot();
+            past.readsThePast = true;
+            return past;
+        } catch (RuntimeException failure) {
+            past.rollback();
+            throw failure;
+        }
+    }
+
+    public boolean readsThePast() {
+        return readsThePast;
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    public TransactionCatalog schema() {
+        return schema;
+    }
+
+    SkippedLocks skippedLocks() {
+        return skipped;
+    }
+
+    public long heapBytes() {
+        return store.heapBytes();
+    }
+
+    /// The catalog, with the transaction's own changes.
+    public SqlCatalog catalog() {
+        return schema.catalog();
+    }
+
+    /// Starts a statement, and returns the state before it.
+    public Savepoint beginStatement(boolean insideBlock) {
+        inBlock = insideBlock;
+        protectsTables |= insideBlock;
+        checks.tolerate(null);
+        schema.beginStatement();
+        skipped.beginStatement();
+        hasFixedSnapshot = isolation == Isolation.SNAPSHOT && dependencies.holdsRowLocks();
+        reads.clear();
+        needsNoCatalogRead = false;
+        checks.beginStatement();
+        quorumRows.clear();
+        store.beginStatement();
+        allowRestart(true);
+        schema.followOtherSchemaChanges(heldSnapshots > 0);
+        return new Savepoint(this);
+    }
+
+    /// Starts a statement inside a routine, which sees what has been committed by now.
+    public void beginNestedStatement() {
+        if (isolation != Isolation.READ_COMMITTED) return;
+        needsNoCatalogRead = false;
+        checks.beginNestedStatement();
+        store.beginStatement();
+        schema.followOtherSchemaChanges(heldSnapshots > 0);
+    }
+
+    /// Keeps the snapshot of a statement that goes on reading after such a statement. Returns what
+    /// resumes it; empty if the two can only share it.
+    public Optional<Runnable> holdSnapshot(StatementView view) {
+        if (isolation != Isolation.READ_COMMITTED) return Optional.empty();
+        verifyCatalogVersion();
+        store.freshness().settle();
+        KvSnapshot held = store.holdSnapshot().orElse(null);
+        if (held == null) return Optional.empty();
+        view.readFrom(held);
+        heldSnapshots++;
+        boolean wasVerified = checks.wasVerifiedInStatement();
+        return Optional.of(() -> {
+            heldSnapshots--;
+            held.resume();
+            checks.resumeStatement(wasVerified);
+        });
+    }
+
+    /// [#recover] while a snapshot is held. The running plans need their catalog, so it stays, and
+    /// only tables that have not changed can be used. False if a newer catalog was not the cause.
+    public boolean tolerateNewerCatalog(Savepoint beforeStatement) {
+        rollbackTo(beforeStatement);
+        store.beginStatement();
+        store.freshness().pause();
+        return schema.tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+    }
+
+    /// Runs a step of an earlier query, which has verified its tables and could not start again.
+    public boolean continueQuery(BooleanSupplier step) {
+        boolean wasVerified = checks.wasVerifiedInStatement();
+        checks.resumeStatement(true);
+        try {
+            return step.getAsBoolean();
+        } finally {
+            checks.resumeStatement(wasVerified);
+        }
+    }
+
+    /// The state before a statement inside a routine.
+    public Savepoint stateNow() {
+        return new Savepoint(this);
+    }
+
+    /// Under READ COMMITTED, lets the rest of the statement see what has been committed by now.
+    public void advanceSnapshot() {
+        if (reads.takesNewSnapshot()) store.beginStatement();
+    }
+
+    /// Lets the store forget the snapshot of a statement that has computed all its rows.
+    public void endStatement() {
+        reads.clear();
+        store.beginStatement();
+    }
+
+    /// Undoes the writes of a suspended statement, which then runs again with the same snapshot and
+    /// gets the same [answers][StatementReads].
+    public void rewind(Savepoint beforeStatement) {
+        store.rollbackTo(beforeStatement.writes);
+        database.temporary().rollbackTo(beforeStatement.temporary);
+        reads.rewind();
+    }
+
+    StatementReads reads() {
+        return reads;
+    }
+
+    /// For the only statement of a transaction: lets it read the rows that it would lock for
+    /// writing. The commit verifies those that it then writes, and waits for their holders.
+    public void beOptimistic() {
+        if (isolation == Isolation.READ_COMMITTED) skipped.beOptimistic();
+    }
+
+    /// From here on the statement takes its locks and makes its checks. Returns false if it has
+    /// skipped a lock, and so must start again.
+    public boolean stopBeingOptimistic() {
+        return skipped.stopBeingOptimistic();
+    }
+
+    /// Under REPEATABLE READ, a later snapshot looks like a later start only until others can have
+    /// met the transaction's locks.
+    boolean hasFixedSnapshot() {
+        return hasFixedSnapshot;
+    }
+
+    /// Whether its reads, locks and commit can be suspended.
+    public boolean canSuspend() {
+        return !schema.isChanging() && !(level instanceof Consistency.Eventual);
+    }
+
+    /// Notes that the statement reads or writes the table's rows. If the transaction has changed
+    /// the table, that keeps its writers out, and may move the snapshot.
+    public void useRows(TableDefinition table) {
+        Keyspace keyspace = table.storage().keyspace();
+        if (!schema.hasUsed(table)
+                && keyspace.transactional()
+                && !table.storage().isTemporary()
+                && !KeyspaceNames.belongsToSql(keyspace.name()))
+            database.readable.add(keyspace.name());
+        schema.useRows(table);
+    }
+
+    /// For a schema statement: locks what it has changed, and keeps out the writers where the rows
+    /// were used earlier. In a block that includes dropped and truncated tables, where a write
+    /// would vanish.
+    public void lockChangedTables() {
+        schema.lockChangedTables(inBlock);
+    }
+
+    public RowStore rows(TableDefinition table) {
+        if (table.storage().isTemporary()) return database.temporary().rows();
+        useRows(table);
+        Keyspace keyspace = table.storage().keyspace();
+        checks.addRead(table);
+        checks.requireTolerable(table, schema.committed());
+        if (keyspace.transactional()) return new TransactionalRows(this, table);
+        if (readsThePast && !isDump)
+            throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
+        if (inBlock && !isDump) throw QuorumRows.refusalInBlock(table);
+        verifyCatalogAtAnyReplica();
+        return quorumRows.computeIfAbsent(
+                keyspace, _ -> new QuorumRows(database.store(), keyspace, level));
+    }
+
+    /// Where to write to this storage of the table within the transaction.
+    public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds) {
+        WriteTarget unpublished = schema.prepareWrite(table, storageIds);
+        if (unpublished != null) return unpublished;
+        return rows(table);
+    }
+
+    /// A way past the transaction's buffer, if nobody else can see this storage of the table and no
+    /// savepoint can undo the write.
+    public Optional<BulkLoad> load(TableDefinition table, List<Integer> storageIds) {
+        if (!schema.isChanging()) return Optional.empty();
+        useRows(table);
+        return schema.load(table, storageIds);
+    }
+
+    /// For a transaction that cannot be repeated: makes schema changes wait for its writes, as for
+    /// those of a block.
+    public void protectTables() {
+        protectsTables = true;
+    }
+
+    /// Empty where nobody needs to hear of removals, or the store cannot release single locks.
+    Optional<OpenRemovals> openRemovals(TableDefinition table, boolean toAnnounce) {
+        return (toAnnounce ? protectsTables : isolation == Isolation.READ_COMMITTED)
+                        && TableVersionRow.existsFor(table)
+                        && database.allowsParallelSchemaChanges()
+                ? Optional.of(removals)
+                : Optional.empty();
+    }
+
+    /// For a write: lets the commit fail if the table has changed or is fenced by then.
+    public void dependOn(TableDefinition table) {
+        dependencies.noteWrite(table);
+        dependOnLocks(table);
+    }
+
+    /// The same for row locks, which conflict with fewer table locks.
+    public void dependOnLocks(TableDefinition table) {
+        if (readsThePast) throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
+        if (!TableVersionRow.existsFor(table)
+                || !(schema.committed().entry(table.oid()).orElse(null)
+                        instanceof TableDefinition stored)) return;
+        schema.dependOn(stored);
+        if (!protectsTables || !dependencies.protect(stored, store)) return;
+        // The statement must see what the holder has committed.
+        if (canRestartStatement() && tableLocks.mayRepeatStatement())
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
+    }
+
+    /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement
+    /// is repeated, and finds what the names mean now.
+    public void lockExplicitly(
+            List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
+        dependencies.lockExplicitly(relations, mode, waits);
+        schema.keepPrivileges();
+        store.beginStatement();
+        checks.beginStatement();
+        verifyCatalog();
+        for (RelationDefinition relation : relations) {
+            if (schema.committed().entry(relation.oid()).orElse(null)
+                    instanceof RelationDefinition stored) tableLocks.enforce(stored, mode);
+        }
+    }
+
+    /// Runs a read that also verifies the catalog and new dependencies.
+    <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
+        return checks.verifyWith(schema.committed(), inBlock, read);
+    }
+
+    /// The store has the rows that it has locked, so reading them needs no more checks than
+    /// locking.
+    List<@Nullable Bytes> getAll(TableDefinition table, List<Bytes> keys) {
+        String keyspace = table.storage().keyspace().name();
+        if (!checks.trustsRows(table, keys, schema.committed()))
+            return read(reader -> reader.getAll(keyspace, keys));
+        needsNoCatalogRead = true;
+        return store.getAll(keyspace, keys);
+    }
+
+    List<@Nullable Bytes> lockAll(
+            TableDefinition table, List<Bytes> keys, KvTransaction.LockMode mode) {
+        List<@Nullable Bytes> values =
+                lock(
+                        table,
+                        locker -> locker.lockAll(table.storage().keyspace().name(), keys, mode));
+        checks.noteLocked(keys);
+        return values;
+    }
+
+    <T extends @Nullable Object> T lock(TableDefinition table, Function<KvTransaction, T> lock) {
+        T result =
+                checks.isTrusted(TableVersionRow.of(table), schema.committed())
+                        ? lock.apply(store)
+                        : read(lock);
+        dependencies.noteRowLock();
+        return result;
+    }
+
+    /// Call it when a locked row is missing, has other columns or violates a constraint. Under READ
+    /// COMMITTED a lock returns the newest value, not that of the snapshot in which its table was
+    /// verified. While it waits, a restore or a migration can commit, and the cleaner can remove
+    /// the old rows.
+    public void requireLockedTablesUnchanged() {
+        if (isolation != Isolation.READ_COMMITTED || schema.isChanging() || skipped.isOptimistic())
+            return;
+        dependencies.requireUnchanged();
+    }
+
+    /// Call it before a check over several rows fails. A lock ends with its leader, and others may
+    /// then take the values that this transaction has read under it. That is a conflict, which a
+    /// retry resolves.
+    public void confirmLocks(TableDefinition table) {
+        if (!table.storage().isTemporary()) store.confirmLocks(table.storage().keyspace().name());
+    }
+
+    /// Whether a statement would get a newer snapshot by starting again, and can undo its writes.
+    public boolean canRestartStatement() {
+        return isolation == Isolation.READ_COMMITTED && !schema.loadsInStatement();
+    }
+
+    public boolean writesOrLocks() {
+        return dependencies.holdsRowLocks() || schema.isChanging() || !checks.written().isEmpty();
+    }
+
+    /// See [KeyMoves#watch]. Above READ COMMITTED the lock of a moved row fails by itself.
+    public Predicate<Bytes> watchMoves(TableDefinition table, List<Bytes> keys) {
+        if (isolation != Isolation.READ_COMMITTED
+                || keys.isEmpty()
+                || !TableVersionRow.existsFor(table)) return _ -> false;
+        return new KeyMoves(this, table.storage().keyspace().name()).watch(keys);
+    }
+
+    /// See [RowStore#locksWithoutRisk].
+    boolean locksWithoutRisk(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        if (!dependencies.holdsRowLocks()) return true;
+        return isolation == Isolation.READ_COMMITTED
+                && store.locks().reserve(keyspace, PartitionedKeys.stored(keyspace, key), mode);
+    }
+
+    /// Takes back the locks that a statement has just got on rows that it does not use.
+    void undoLocks(String keyspace, List<Bytes> keys) {
+        if (skipped.isOptimistic() || keys.isEmpty()) return;
+        store.locks()
+                .undo(
+                        keyspace,
+                        keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList());
+    }
+
+    public KvTransaction store() {
+        return store;
+    }
+
+    /// Verifies the catalog with a read of its own, unless the statement has already done so.
+    public void verifyCatalog() {
+        if (needsNoCatalogRead || checks.isUpToDate()) return;
+        // Reading a key that never exists adds no conflict under SERIALIZABLE.
+        var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+    }
+
+    /// The same, but tables that were written since the statement's last check can wait.
+    public void verifyCatalogVersion() {
+        if (!checks.wasVerifiedInStatement()) verifyCatalog();
+    }
+
+    /// Verifies the catalog unless the transaction has already done so.
+    public void verifyCatalogOnce() {
+        if (!checks.wasEverVerified()) verifyCatalog();
+    }
+
+    /// For a statement that may have written without a read. It follows a change of its table now,
+    /// where the commit could only fail; and the commit then needs no read of its own.
+    public void verifyWrittenTables(boolean hasWritten) {
+        if (skipped.isOptimistic() && hasWritten && checks.leaveToCommit(schema.committed()))
+            return;
+        if (isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
+            verifyCatalog();
+        else verifyCatalogOnce();
+    }
+
+    /// Quorum tables must stay available while the catalog's shard has no leader.
+    private void verifyCatalogAtAnyReplica() {
+        if (needsNoCatalogRead || checks.isUpToDate()) return;
+        Bytes version =
+                database.store()
+                        .get(
+                                database.keyspace(),
+                                StorageKeys.CATALOG_VERSION,
+                                Consistency.EVENTUAL);
+        if (StoredCatalog.version(version) > schema.committed().version()) verifyCatalog();
+        needsNoCatalogRead = true;
+    }
+
+    /// Returns to the state before a statement whose expectation failed, and removes the cause.
+    public void recover(Savepoint beforeStatement) {
+        List<TableVersionRow> suspects = checks.unverified();
+        boolean guessed = checks.forgetGuesses();
+        checks.tolerate(null);
+        reads.clear();
+        rollbackTo(beforeStatement);
+        store.beginStatement();
+        store.freshness().pause();
+        if (schema.adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
+        if (!guessed) dependencies.awaitFences(suspects, schema.committed());
+    }
+
+    /// Waits for the schema changes that cannot run beside this one, and switches to the newest
+    /// catalog.
+    public SchemaChange lockCatalog() {
+        allowRestart(false);
+        return schema.lockCatalog();
+    }
+
+    /// For a statement that changes only temporary objects, and so needs no lock.
+    public SchemaChange changeTemporaryObjects() {
+        verifyCatalog();
+        return new SchemaChange(
+                database, store, schema.committed(), isolation, tableLocks, () -> {});
+    }
+
+    public void editCatalog(SqlCatalog changed) {
+        schema.editCatalog(changed);
+    }
+
+    /// Sets a savepoint for the user.
+    public Savepoint savepoint() {
+        schema.forbidAllLoading();
+        var savepoint = new Savepoint(this);
+        savepoint.rowLocks = store.locks().mark();
+        return savepoint;
+    }
+
+    public void rollbackTo(Savepoint savepoint) {
+        store.rollbackTo(savepoint.writes);
+        schema.rollbackTo(savepoint.base, savepoint.edited);
+        database.temporary().rollbackTo(savepoint.temporary);
+        checks.keepFirstWritten(savepoint.dependencies);
+    }
+
+    /// ROLLBACK TO SAVEPOINT. The store can release table locks only all together, so they stay if
+    /// some are older than the savepoint or still needed.
+    public void rollbackToNamed(Savepoint savepoint) {
+        rollbackTo(savepoint);
+        if (!schema.isChanging()) store.locks().undoSince(savepoint.rowLocks);
+        dependencies.releaseUnneeded();
+        if (!savepoint.hadTableLocks && !schema.isChanging() && !dependencies.needTableLocks())
+            tableLocks.releaseAll();
+    }
+
+    /// After a failure, the caller rolls back.
+    public void commit(Supplier<CommitProtocol> protocol) {
+        store.freshness().pause();
+        if (writesOrLocks()) store.useCommitProtocol(protocol.get());
+        if (protectsTables && isolation == Isolation.READ_COMMITTED)
+            dependencies.passSharedFences(schema.committed(), store);
+        dependencies.completeTableLocks(schema.committed());
+        if (!schema.isChanging()) {
+            commitRows();
+            tableLocks.ended(store);
+            database.temporary().commit(schema.committed());
+            return;
+        }
+        schema.commit();
+    }
+
+    private void commitRows() {
+        if (writesOrLocks()) tableLocks.fences().endWithCommit(store);
+        List<TableVersionRow> expected = checks.expectAtCommit();
+        try {
+            store.commit();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
+            dependencies.prepareRetry(expected, schema.committed(), inBlock);
+            throw SchemaChange.conflict();
+        }
+    }
+
+    public void rollback() {
+        database.temporary().rollback();
+        tableLocks.ended(store);
+        store.rollback();
+    }
+}

@@ -1,0 +1,212 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.PinnedKeyspace;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Removes the rows that DROP, TRUNCATE, table rewrites and aborted loads leave behind. It can stop
+/// at any point, and several can run at once.
+///
+/// Invariant: it deletes only while its claim holds, however long it was delayed. Only a restore
+/// makes claimed storage useful again, and a restore first deletes the [StorageKeys#CLEANER_EPOCH].
+///
+/// The garbage record alone would not do. Say the cleaner claims storage 7 and pauses. A restore
+/// brings back an equal record, or a new database of that name records a 7 that it is loading.
+public final class StorageCleaner {
+
+    /// With more records than this it reports no batches, and so is not slowed down: garbage must
+    /// not grow faster than it is removed.
+    private static final int MAX_RECORDS_FOR_PAUSES = 32;
+
+    private final Database database;
+
+    public StorageCleaner(Database database) {
+        this.database = database;
+    }
+
+    /// The garbage records, and the catalog and the epoch at the same moment.
+    private record Garbage(List<KvPage.Entry> records, SqlCatalog catalog, Bytes epoch) {}
+
+    /// The right to remove the storage that one record names.
+    private record Claim(KvPage.Entry record, Bytes epoch) {
+        int storageId() {
+            return record.key().intAt(StorageKeys.GARBAGE.length());
+        }
+
+        String keyspace() {
+            return record.value().utf8();
+        }
+    }
+
+    /// Returns whether nothing is left for a later run.
+    public boolean run() {
+        boolean allDue = database.computeSeparately(this::releaseRetired);
+        return removeGarbage(true) && allDue;
+    }
+
+    /// Returns whether all is removed. It stops while a schema change runs, because that may be
+    /// loading recorded storage, and during a restore or rename.
+    public boolean removeGarbage() {
+        return removeGarbage(false);
+    }
+
+    private boolean removeGarbage(boolean inBackground) {
+        try {
+            while (!database.computeSeparately(this::records).isEmpty())
+                remove(database.computeSeparately(separate -> claim(separate, inBackground)));
+            return true;
+        } catch (KvException failure) {
+            if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
+            throw failure;
+        } catch (SqlException error) {
+            if (error.state() == SqlState.CANNOT_CONNECT_NOW
+                    || error.state() == SqlState.INVALID_CATALOG_NAME) return false;
+            throw error;
+        }
+    }
+
+    /// Records the retired keyspaces whose time is over as garbage. Returns whether that was all.
+    private boolean releaseRetired(KvTransaction transaction) {
+        String main = database.keyspace();
+        boolean allDue = true;
+        for (KvPage.Entry row : firstPage(transaction, StorageKeys.RETIRED)) {
+            boolean isDue = row.value().longAt(0) <= database.unixMicros();
+            allDue &= isDue;
+            if (!isDue) continue;
+            Bytes locked = transaction.lock(main, row.key(), KvTransaction.LockMode.EXCLUSIVE);
+            if (locked == null || !locked.equals(row.value())) continue;
+            transaction.delete(main, row.key());
+            Bytes suffix = row.key().slice(StorageKeys.RETIRED.length(), row.key().length());
+            transaction.put(
+                    main, StorageKeys.garbage(database.newId()), Bytes.utf8(main).concat(suffix));
+        }
+        return allDue;
+    }
+
+    private void remove(Garbage garbage) {
+        Map<Integer, String> used = StoredCatalog.storageOf(garbage.catalog());
+        for (KvPage.Entry record : garbage.records()) {
+            var claim = new Claim(record, garbage.epoch());
+            String keyspace = claim.keyspace();
+            if (!keyspace.equals(database.keyspace()) && !used.containsValue(keyspace))
+                dropKeyspace(claim);
+            else if (!used.containsKey(claim.storageId()))
+                removeRows(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
+            deleteIfHeld(claim, database.keyspace(), List.of(record));
+        }
+    }
+
+    private List<KvPage.Entry> records(KvTransaction transaction) {
+        return firstPage(transaction, StorageKeys.GARBAGE);
+    }
+
+    private List<KvPage.Entry> firstPage(KvTransaction transaction, Bytes prefix) {
+        KvScan scan = KvScan.ofPrefix(database.keyspace(), prefix, KvCursor.MAX_PAGE_ROWS);
+        return new KvCursor(transaction::scan, scan).nextPage();
+    }
+
+    /// Raises the catalog's version. A schema change that has lost its lock but is still loading
+    /// then cannot commit, so all recorded storage is really unused.
+    private Garbage claim(KvTransaction transaction, boolean inBackground) {
+        transaction.lockNoWait(
+                database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.EXCLUSIVE);
+        Bytes version =
+                transaction.lockNoWait(
+                        database.keyspace(),
+                        StorageKeys.CATALOG_VERSION,
+                        KvTransaction.LockMode.EXCLUSIVE);
+        transaction.beginStatement();
+        SqlCatalog catalog = database.readCatalog(transaction, version);
+        SqlCatalog raised = CatalogDifference.write(database, transaction, catalog, catalog);
+        var rows =
+                transaction.getAll(
+                        database.keyspace(), List.of(StorageKeys.CLEANER_EPOCH, LoadHeartbeat.KEY));
+        if (inBackground && LoadHeartbeat.isRecent(rows.getLast(), database.unixMicros()))
+            throw new KvException(KvException.Kind.LOCK_NOT_AVAILABLE, "a load is running");
+        Bytes epoch = rows.getFirst();
+        if (epoch == null) {
+            epoch = Bytes.ofLong(raised.version());
+            transaction.put(database.keyspace(), StorageKeys.CLEANER_EPOCH, epoch);
+        }
+        return new Garbage(records(transaction), raised, epoch);
+    }
+
+    private void dropKeyspace(Claim claim) {
+        pinIfHeld(claim).ifPresent(PinnedKeyspace::drop);
+    }
+
+    private void removeRows(Claim claim, boolean mayPause) {
+        KvDatabase store = database.store();
+        String keyspace = claim.keyspace();
+        boolean quorum =
+                store.keyspaces().stream()
+                        .anyMatch(found -> found.name().equals(keyspace) && !found.transactional());
+        Optional<PinnedKeyspace> pinned = quorum ? pinIfHeld(claim) : Optional.empty();
+        if (quorum && pinned.isEmpty()) return;
+        KvScan all =
+                KvScan.ofPrefix(
+                        keyspace, StorageKeys.prefix(claim.storageId()), KvCursor.MAX_PAGE_ROWS);
+        Function<KvScan, KvPage> source =
+                scan -> {
+                    database.waitLimit().check();
+                    return store.scan(scan, quorum ? null : Consistency.LINEARIZABLE);
+                };
+        var rows = new KvCursor(scan -> PartitionedScan.read(scan, source), all);
+        while (true) {
+            long startMicros = database.unixMicros();
+            List<KvPage.Entry> page = rows.nextPage();
+            if (page.isEmpty()) return;
+            if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
+            else if (!deleteIfHeld(claim, keyspace, page)) return;
+            if (mayPause) database.waitLimit().batchEnded(database.unixMicros() - startMicros);
+        }
+    }
+
+    /// For deletes that no transaction can guard. The claim holds after the keyspace is pinned, so
+    /// any restore comes later; and if it needs what was claimed, it creates the keyspace anew.
+    private Optional<PinnedKeyspace> pinIfHeld(Claim claim) {
+        KvDatabase store = database.store();
+        return store.pin(claim.keyspace())
+                .filter(_ ->
+                        Objects.equals(
+                                store.get(
+                                        database.keyspace(),
+                                        StorageKeys.CLEANER_EPOCH,
+                                        Consistency.LINEARIZABLE),
+                                claim.epoch()));
+    }
+
+    private boolean deleteIfHeld(Claim claim, String keyspace, List<KvPage.Entry> rows) {
+        return database.computeSeparately(separate -> {
+            if (!requireHeld(claim, separate)) return false;
+            rows.forEach(row -> separate.delete(keyspace, row.key()));
+            return true;
+        });
+    }
+
+    /// Returns whether the claim holds, and lets the transaction commit only in the same epoch.
+    private boolean requireHeld(Claim claim, KvTransaction transaction) {
+        KvPage.Entry record = claim.record();
+        if (!transaction
+                .getAll(database.keyspace(), List.of(StorageKeys.CLEANER_EPOCH, record.key()))
+                .equals(List.of(claim.epoch(), record.value()))) return false;
+        transaction.expect(database.keyspace(), StorageKeys.CLEANER_EPOCH, claim.epoch());
+        return true;
+    }
+}

@@ -1,0 +1,90 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Roles;
+import io.capstan.core.wire.RoleCodec;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// The roles that SQL has created in an insecure cluster. They are one row beside the settings for
+/// all databases. A secure cluster never reads it, so nobody can prepare users for the day when the
+/// cluster is secured.
+///
+/// One instance serves all sessions of a node, and remembers the row for a second.
+public final class StoredRoles {
+    private static final long MAX_AGE_MICROS = 1_000_000;
+
+    /// Beyond this size of the row, a change fails with 53400.
+    private static final int MAX_BYTES = 512 << 10;
+
+    private static final StoredSettings PLACE = new StoredSettings(null);
+    private static final Bytes KEY = StorageKeys.prefix(0).concat(Bytes.utf8("u"));
+
+    private record Copy(Optional<Bytes> row, Roles roles, long readMicros) {}
+
+    private volatile Copy copy = new Copy(Optional.empty(), Roles.INITIAL, Long.MIN_VALUE);
+
+    public Roles recent(Database database) {
+        Copy known = copy;
+        long now = database.unixMicros();
+        return now >= known.readMicros() && now < known.readMicros() + MAX_AGE_MICROS
+                ? known.roles()
+                : newest(database);
+    }
+
+    public Roles newest(Database database) {
+        database.waitLimit().requireThread();
+        return newest(database, database.store().keyspacesAtHand());
+    }
+
+    /// If no replica answers, the node goes on with the copy that it has.
+    public Roles newest(Database database, List<Keyspace> keyspaces) {
+        Copy before = copy;
+        Optional<Bytes> row;
+        try {
+            row =
+                    Optional.ofNullable(
+                            PLACE.existsIn(keyspaces)
+                                    ? database.store().getNewestAtHand(PLACE.keyspace(), KEY)
+                                    : null);
+        } catch (KvException _) {
+            row = before.row();
+        }
+        // A change through this node may have overtaken the read.
+        return remember(copy.roles().equals(before.roles()) ? row : copy.row(), database);
+    }
+
+    public void change(Database database, UnaryOperator<Roles> edit) {
+        if (!PLACE.existsIn(database.store().keyspacesAtHand())) PLACE.create(database.store());
+        Bytes row =
+                database.computeSeparately(separate -> {
+                    Bytes old =
+                            separate.lock(PLACE.keyspace(), KEY, KvTransaction.LockMode.EXCLUSIVE);
+                    Bytes changed =
+                            RoleCodec.encodeAll(
+                                    edit.apply(RoleCodec.decodeAll(Optional.ofNullable(old))));
+                    if (changed.length() > MAX_BYTES)
+                        throw SqlErrors.of(
+                                SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                                "all roles together can have at most %s bytes",
+                                MAX_BYTES);
+                    separate.put(PLACE.keyspace(), KEY, changed);
+                    return changed;
+                });
+        remember(Optional.of(row), database);
+    }
+
+    private Roles remember(Optional<Bytes> row, Database database) {
+        Copy known = copy;
+        Roles roles = row.equals(known.row()) ? known.roles() : RoleCodec.decodeAll(row);
+        copy = new Copy(row, roles, database.unixMicros());
+        return roles;
+    }
+}

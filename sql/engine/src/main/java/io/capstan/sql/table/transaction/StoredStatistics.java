@@ -1,0 +1,119 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvPendingPart;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.ScanSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The rows in which a database keeps the statistics of its tables: for each a small summary, which
+/// nodes read often, and the distributions of its columns.
+///
+/// Invariant: no transaction of a user reads or writes them, and their writers lock nothing else.
+/// So statistics make nobody wait or fail.
+public record StoredStatistics(Database database) {
+    /// The two rows of a table.
+    public enum Part {
+        SUMMARY,
+        COLUMNS;
+
+        Bytes prefix() {
+            return this == SUMMARY
+                    ? StorageKeys.STATISTICS_SUMMARIES
+                    : StorageKeys.COLUMN_STATISTICS;
+        }
+
+        private Bytes key(int tableOid) {
+            return prefix().concat(StorageKeys.prefix(tableOid));
+        }
+    }
+
+    /// Needs no majority.
+    public @Nullable Bytes readAtHand(Part part, int tableOid) {
+        return database.store().getNewestAtHand(database.keyspace(), part.key(tableOid));
+    }
+
+    /// That part of every table that has it, by oid.
+    public Map<Integer, Bytes> readAll(Part part, @Nullable Consistency level) {
+        Map<Integer, Bytes> rows = new TreeMap<>();
+        KvScan all = KvScan.ofPrefix(database.keyspace(), part.prefix(), KvCursor.MAX_PAGE_ROWS);
+        for (KvPage.Entry row :
+                new KvCursor(scan -> database.store().scan(scan, level), all).readAll())
+            rows.put(row.key().intAt(part.prefix().length()), row.value());
+        return rows;
+    }
+
+    public SqlCatalog readCatalog() {
+        return database.computeSeparately(database::readCatalog);
+    }
+
+    /// Replaces the summary, and the columns unless they are null. Returns the new summary, or
+    /// nothing if the table has been dropped, truncated or rewritten.
+    public Optional<Bytes> update(
+            TableDefinition table,
+            Function<@Nullable Bytes, Bytes> summary,
+            @Nullable Bytes columns) {
+        String keyspace = database.keyspace();
+        Bytes key = Part.SUMMARY.key(table.oid());
+        return database.computeSeparately(separate -> {
+            if (!hasRowsOf(database.readCatalog(separate), table)) return Optional.empty();
+            Bytes changed =
+                    summary.apply(separate.lock(keyspace, key, KvTransaction.LockMode.EXCLUSIVE));
+            separate.put(keyspace, key, changed);
+            if (columns != null) separate.put(keyspace, Part.COLUMNS.key(table.oid()), columns);
+            return Optional.of(changed);
+        });
+    }
+
+    public void remove(int tableOid) {
+        database.runSeparately(separate -> {
+            for (Part part : Part.values())
+                separate.delete(database.keyspace(), part.key(tableOid));
+        });
+    }
+
+    /// A table's committed rows. Each page or part has a snapshot of its own, so that a slow reader
+    /// keeps no old versions alive.
+    public ScanSource committedRows(Keyspace keyspace) {
+        if (!keyspace.transactional())
+            return page -> PartitionedScan.read(page, scan -> database.store().scan(scan, null));
+        return new ScanSource() {
+            @Override
+            public KvPage scan(KvScan page) {
+                return database.computeSeparately(separate -> separate.scan(page));
+            }
+
+            @Override
+            public boolean scansAtShards() {
+                return database.computeSeparately(
+                        separate -> separate.scansAtShards(keyspace.name()));
+            }
+
+            @Override
+            public KvPendingPart startScan(RowsToRead.Part part) {
+                return () ->
+                        database.computeSeparately(
+                                separate -> separate.startScan(keyspace.name(), part).take());
+            }
+        };
+    }
+
+    /// Whether the catalog has the table with the same rows.
+    public static boolean hasRowsOf(SqlCatalog catalog, TableDefinition table) {
+        return catalog.entry(table.oid()).orElse(null) instanceof TableDefinition found
+                && found.storage().id() == table.storage().id();
+    }
+}

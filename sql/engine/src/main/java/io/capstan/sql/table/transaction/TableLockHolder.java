@@ -1,0 +1,152 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvLocks;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.KvTransaction.LockMode;
+import io.capstan.sql.store.LockOwner;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The transaction of the store that holds a session's table locks. It never commits.
+///
+/// The store has only shared (S) and exclusive (X) row locks. The eight modes are made of these, on
+/// keys that have no rows:
+///
+/// | mode | readers' key | row lockers' key | maintenance key | writers' keys |
+/// | --- | --- | --- | --- | --- |
+/// | ACCESS SHARE | S | | | |
+/// | ROW SHARE | | S | | |
+/// | ROW EXCLUSIVE | | S | | S on all |
+/// | SHARE UPDATE EXCLUSIVE | | S | X | |
+/// | SHARE | | S | S | X on one |
+/// | SHARE ROW EXCLUSIVE | | S | X | X on one |
+/// | EXCLUSIVE | | X | X | X on one |
+/// | ACCESS EXCLUSIVE | X | X | X | X on one |
+///
+/// ROW EXCLUSIVE and SHARE exclude each other, but neither excludes itself. A single key cannot do
+/// that, so each holder of SHARE takes another of the writers' keys. The row lockers' key comes
+/// first, so a schema change that waits holds nothing that a writer may need.
+final class TableLockHolder {
+    /// As many transactions can hold SHARE on one table; a further one waits.
+    private static final int WRITER_KEYS = 32;
+
+    private static final int READERS = WRITER_KEYS;
+    private static final int ROW_LOCKERS = WRITER_KEYS + 1;
+    private static final int MAINTENANCE = WRITER_KEYS + 2;
+
+    /// The keys of ROW EXCLUSIVE for one who `writes`, else of ROW SHARE.
+    record UserKeys(String keyspace, int oid, boolean writes) implements KvLocks.SharedKeys {
+        @Override
+        public List<Bytes> keys() {
+            return IntStream.concat(
+                            IntStream.range(0, writes ? WRITER_KEYS : 0), IntStream.of(ROW_LOCKERS))
+                    .mapToObj(number -> StorageKeys.tableLock(oid, number))
+                    .toList();
+        }
+    }
+
+    private final Database database;
+    private final KvTransaction transaction;
+    private final int preferredKey;
+    private boolean waits;
+    private long timeoutMillis;
+
+    /// Holders with different `spread` tend to wait for different writers' keys.
+    TableLockHolder(Database database, long spread) {
+        this.database = database;
+        this.preferredKey = Math.floorMod(spread, WRITER_KEYS);
+        this.transaction =
+                database.store().begin(Isolation.READ_COMMITTED, false, null, new Limit());
+        transaction.locks().onlyHold();
+    }
+
+    /// Goes from the mode `held` to a stronger one, and returns false if it is not available in
+    /// time. Even without `wait`, it outwaits the locks that nodes keep for writers that have
+    /// ended.
+    boolean lock(int oid, @Nullable TableLockMode held, TableLockMode mode, boolean wait) {
+        long lingerMillis = mode.excludesWriters() ? transaction.locks().lingerMillis() : 0;
+        waits = wait || lingerMillis > 0;
+        timeoutMillis = wait ? database.waitLimit().lockTimeoutMillis() : lingerMillis;
+        if (timeoutMillis > 0) timeoutMillis = Math.max(timeoutMillis, lingerMillis);
+        boolean excludesLockers = mode.conflictsWith(TableLockMode.ROW_SHARE);
+        if (mode != TableLockMode.ACCESS_SHARE
+                && !lock(oid, ROW_LOCKERS, excludesLockers ? LockMode.EXCLUSIVE : LockMode.SHARED))
+            return false;
+        return switch (mode) {
+            case ACCESS_SHARE -> lock(oid, READERS, LockMode.SHARED);
+            case ROW_SHARE -> true;
+            case ROW_EXCLUSIVE -> lockAllWriterKeys(oid);
+            case SHARE_UPDATE_EXCLUSIVE -> lock(oid, MAINTENANCE, LockMode.EXCLUSIVE);
+            case SHARE -> lock(oid, MAINTENANCE, LockMode.SHARED) && lockFreeWriterKey(oid);
+            case SHARE_ROW_EXCLUSIVE, EXCLUSIVE, ACCESS_EXCLUSIVE -> lockAlone(oid, held, mode);
+        };
+    }
+
+    /// For a holder of SHARE that is about to release it: whether it is the last one.
+    boolean isOnlyHolder(int oid) {
+        return lock(List.of(StorageKeys.tableLock(oid, MAINTENANCE)), LockMode.EXCLUSIVE, false);
+    }
+
+    void release() {
+        transaction.rollback();
+    }
+
+    private boolean lockAlone(int oid, @Nullable TableLockMode held, TableLockMode mode) {
+        boolean hasWriterKey = held != null && held.excludesWriters();
+        return lock(oid, MAINTENANCE, LockMode.EXCLUSIVE)
+                && (hasWriterKey || lock(oid, 0, LockMode.EXCLUSIVE))
+                && (!mode.conflictsWith(TableLockMode.ACCESS_SHARE)
+                        || lock(oid, READERS, LockMode.EXCLUSIVE));
+    }
+
+    private boolean lockAllWriterKeys(int oid) {
+        return lock(new UserKeys(database.keyspace(), oid, true).keys(), LockMode.SHARED, waits);
+    }
+
+    private boolean lockFreeWriterKey(int oid) {
+        for (int number = 0; number < WRITER_KEYS; number++) {
+            if (lock(List.of(StorageKeys.tableLock(oid, number)), LockMode.EXCLUSIVE, false))
+                return true;
+        }
+        return lock(oid, preferredKey, LockMode.EXCLUSIVE);
+    }
+
+    private boolean lock(int oid, int number, LockMode mode) {
+        return lock(List.of(StorageKeys.tableLock(oid, number)), mode, waits);
+    }
+
+    private boolean lock(List<Bytes> keys, LockMode mode, boolean wait) {
+        try {
+            if (wait) transaction.lockAll(database.keyspace(), keys, mode);
+            else for (Bytes key : keys) transaction.lockNoWait(database.keyspace(), key, mode);
+            return true;
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
+            return false;
+        }
+    }
+
+    private final class Limit implements WaitLimit {
+        @Override
+        public void check() {
+            database.waitLimit().check();
+        }
+
+        @Override
+        public @Nullable LockOwner owner() {
+            return database.waitLimit().owner();
+        }
+
+        @Override
+        public long lockTimeoutMillis() {
+            return timeoutMillis;
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvLocks;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The locks that the transaction of a session holds on tables and views, and its waits for them.
+///
+/// LOCK TABLE and schema changes take them. Writers in a block [share][#share] those of their node,
+/// and take their own only when that is refused or they meet a [fence][Fences]. Own locks outlast a
+/// transaction of the store that is repeated, so a writer that has waited once cannot be overtaken
+/// again.
+public final class TableLocks {
+    /// A lock that is held or waited for.
+    public record Entry(int oid, TableLockMode mode, boolean granted) {}
+
+    /// Whether a request waits. Only a deadlock or `lock_timeout` ends a wait.
+    enum Wait {
+        NEVER,
+        /// For a holder of row locks or of the catalog's lock. It releases them first if it can
+        /// repeat its transaction, so that it keeps nobody else waiting.
+        ALONE_IF_POSSIBLE,
+        AT_ONCE
+    }
+
+    /// A deadlock that comes back runs through other locks of the session.
+    private static final int MAX_ATTEMPTS = 2;
+
+    private record Request(RelationDefinition relation, TableLockMode mode) {}
+
+    private final Database database;
+    private final long token;
+    private final Fences fences;
+    private final Map<Integer, TableLockMode> held = new LinkedHashMap<>();
+    private volatile List<Entry> entries = List.of();
+    private volatile List<Integer> writtenOids = List.of();
+    private @Nullable TableLockHolder holder;
+    private @Nullable Request postponed;
+    private final Map<Integer, TableLockMode> shared = new TreeMap<>();
+    private @Nullable KvTransaction sharer;
+    private BooleanSupplier isRepeatable = () -> false;
+    private boolean mayPostpone;
+    private boolean heldBeforeStatement;
+    private boolean deadlocked;
+
+    /// `token` tells this session from all others.
+    public TableLocks(Database database, long token) {
+        this.database = database;
+        this.token = token;
+        this.fences = new Fences(database, token);
+    }
+
+    /// Any thread may call this.
+    public List<Entry> entries() {
+        return entries;
+    }
+
+    /// The tables whose rows the latest transaction has written or locked, for which PostgreSQL
+    /// would hold a lock. Any thread may call this.
+    public List<Integer> writtenOids() {
+        return writtenOids;
+    }
+
+    void noteWritten(int oid) {
+        List<Integer> more = new ArrayList<>(writtenOids);
+        more.add(oid);
+        writtenOids = more;
+    }
+
+    void forgetWritten() {
+        writtenOids = List.of();
+    }
+
+    public boolean isEmpty() {
+        return holder == null;
+    }
+
+    /// The mode that combines all that was taken on the relation; null if there is no lock.
+    @Nullable TableLockMode mode(int oid) {
+        return held.get(oid);
+    }
+
+    Set<Integer> lockedOids() {
+        return held.keySet();
+    }
+
+    Fences fences() {
+        return fences;
+    }
+
+    /// `first`: the statement starts the store's transaction, so both can be repeated.
+    public void beginStatement(boolean first, BooleanSupplier repeatable) {
+        isRepeatable = repeatable;
+        mayPostpone = first;
+        heldBeforeStatement = !isEmpty();
+        postponed = null;
+    }
+
+    public void endStatement() {
+        mayPostpone = false;
+        isRepeatable = () -> false;
+    }
+
+    boolean mayRepeatStatement() {
+        return isRepeatable.getAsBoolean();
+    }
+
+    /// Takes ROW SHARE or ROW EXCLUSIVE together with the node's other sessions, without waiting
+    /// for a holder.
+    KvLocks.Sharing share(int oid, TableLockMode mode, KvTransaction transaction) {
+        TableLockMode before = shared.get(oid);
+        if (before == mode || before == TableLockMode.ROW_EXCLUSIVE)
+            return KvLocks.Sharing.HELD_THROUGHOUT;
+        sharer = transaction;
+        KvLocks.Sharing result = transaction.locks().share(keysOf(oid, mode));
+        if (result != KvLocks.Sharing.REFUSED) {
+            shared.put(oid, mode);
+            publish(null);
+        }
+        return result;
+    }
+
+    private KvLocks.SharedKeys keysOf(int oid, TableLockMode mode) {
+        return new TableLockHolder.UserKeys(
+                database.keyspace(), oid, mode == TableLockMode.ROW_EXCLUSIVE);
+    }
+
+    void unshareUnless(IntPredicate isNeeded) {
+        for (int oid : List.copyOf(shared.keySet())) if (!isNeeded.test(oid)) unshare(oid);
+    }
+
+    private void unshare(int oid) {
+        shared.remove(oid);
+        publish(null);
+        KvLocks locks = Objects.requireNonNull(sharer).locks();
+        locks.unshare(keysOf(oid, TableLockMode.ROW_SHARE));
+        locks.unshare(keysOf(oid, TableLockMode.ROW_EXCLUSIVE));
+    }
+
+    /// What a transaction of the store has shared ends with it.
+    void ended(KvTransaction transaction) {
+        if (!transaction.equals(sharer)) return;
+        shared.clear();
+        sharer = null;
+        publish(null);
+    }
+
+    /// Replaces a shared lock by an own one first, without a gap: the session would wait for
+    /// itself.
+    void lock(RelationDefinition relation, TableLockMode mode, Wait wait) {
+        database.waitLimit().requireThread();
+        TableLockMode sharedMode = shared.get(relation.oid());
+        if (sharedMode != null) {
+            lockOwn(relation, sharedMode, Wait.AT_ONCE);
+            unshare(relation.oid());
+        }
+        lockOwn(relation, mode, wait);
+    }
+
+    /// To wait alone, a first statement fails with a conflict, and [waits][#prepareRepetition] once
+    /// it has released its other locks.
+    private void lockOwn(RelationDefinition relation, TableLockMode mode, Wait wait) {
+        TableLockMode before = held.get(relation.oid());
+        TableLockMode wanted = before == null ? mode : before.and(mode);
+        if (wanted == before) return;
+        boolean postpones = wait == Wait.ALONE_IF_POSSIBLE && mayPostpone && mayRepeatStatement();
+        publish(new Entry(relation.oid(), mode, false));
+        try {
+            if (acquire(relation.oid(), wanted, postpones ? Wait.NEVER : wait)) {
+                fences.strengthen(relation.oid(), wanted);
+                held.put(relation.oid(), wanted);
+                return;
+            }
+        } finally {
+            publish(null);
+        }
+        if (postpones) postponed = new Request(relation, mode);
+        throw refusal(relation, wait, postpones);
+    }
+
+    /// A request takes several keys, and can deadlock with a holder that asks for a stronger mode.
+    /// If it is the session's only one, it starts again and nobody notices.
+    private boolean acquire(int oid, TableLockMode mode, Wait wait) {
+        for (int attempt = 1; ; attempt++) {
+            if (holder == null) holder = new TableLockHolder(database, token);
+            try {
+                return holder.lock(oid, held.get(oid), mode, wait != Wait.NEVER);
+            } catch (KvException failure) {
+                if (failure.kind() != KvException.Kind.DEADLOCK) throw failure;
+                if (!held.isEmpty() || attempt == MAX_ATTEMPTS) {
+                    deadlocked = true;
+                    throw failure;
+                }
+                releaseAll();
+            }
+        }
+    }
+
+    private static RuntimeException refusal(
+            RelationDefinition relation, Wait wait, boolean postponedIt) {
+        if (wait == Wait.NEVER)
+            return SqlErrors.of(
+                    SqlState.LOCK_NOT_AVAILABLE,
+                    "could not obtain lock on relation \"%s\"",
+                    relation.name());
+        if (!postponedIt)
+            return SqlErrors.of(
+                    SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
+        return new KvException(
+                KvException.Kind.SERIALIZATION,
+                SqlErrors.format(
+                        "could not serialize access: another transaction has locked relation"
+                                + " \"%s\", and may be waiting for the locks of this one",
+                        relation.name()));
+    }
+
+    /// Makes a lock of LOCK TABLE hold against writers, and the commit fail if it was lost.
+    void enforce(RelationDefinition relation, TableLockMode mode) {
+        fences.addDefinition(relation, mode);
+        TableLockMode combined = Objects.requireNonNull(held.get(relation.oid()));
+        if (relation instanceof TableDefinition table
+                && TableVersionRow.existsFor(table)
+                && combined.excludesWriters()) fences.set(TableVersionRow.of(table), combined);
+    }
+
+    /// Called before every commit, also of a transaction that has only read.
+    public void verify() {
+        fences.verifySeparately();
+    }
+
+    public boolean hasPostponedRequest() {
+        return postponed != null;
+    }
+
+    /// Called when a first statement has failed and its transaction of the store is rolled back.
+    /// Returns false if the statement cannot be repeated, because earlier locks are lost.
+    public boolean prepareRepetition(KvException failure) {
+        boolean unreliable = deadlocked || fences.foundLoss();
+        if (unreliable && heldBeforeStatement) return false;
+        Request request = postponed;
+        boolean isInTheWay = !fences.isEmpty() || failure.kind() == KvException.Kind.DEADLOCK;
+        if (unreliable || (!heldBeforeStatement && isInTheWay)) releaseAll();
+        postponed = null;
+        if (request != null) lock(request.relation(), request.mode(), Wait.AT_ONCE);
+        return true;
+    }
+
+    /// Call this only after the store's transaction has ended, which may have locked version rows.
+    public void releaseAll() {
+        TableLockHolder releasing = holder;
+        if (releasing == null) return;
+        holder = null;
+        held.clear();
+        deadlocked = false;
+        try {
+            fences.removeAll(releasing);
+        } finally {
+            releasing.release();
+            publish(null);
+        }
+    }
+
+    private void publish(@Nullable Entry awaited) {
+        List<Entry> all = new ArrayList<>();
+        held.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
+        shared.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
+        if (awaited != null) all.add(awaited);
+        entries = Collections.unmodifiableList(all);
+    }
+}

@@ -1,0 +1,306 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The catalog of a [SqlTransaction]: the committed one that it relies on, its own edits of that,
+/// and the locks that these need.
+///
+/// Invariant: the edits are always those of the committed catalog. They are
+/// [merged][CatalogEdits#applyTo] into a newer one only between two schema statements.
+public final class TransactionCatalog {
+    private final Database database;
+    private final KvTransaction store;
+    private final Isolation isolation;
+    private final SchemaChecks checks;
+    private final TableLocks tableLocks;
+    private final TableDependencies dependencies;
+    private final Set<Integer> usedTableOids = new LinkedHashSet<>();
+    private final CatalogLock catalogLock;
+    private SqlCatalog committed;
+    private @Nullable SqlCatalog edited;
+    private @Nullable SchemaChange schemaChange;
+    private boolean loadsInStatement;
+    private boolean loadsIntoEarlierStorage;
+    private boolean statementAdmitsOthers;
+    private boolean hasUnlockedEdits;
+
+    /// The catalog with which the running schema statement has begun; null if none runs.
+    private @Nullable SqlCatalog editBase;
+
+    TransactionCatalog(
+            Database database,
+            KvTransaction store,
+            Isolation isolation,
+            SchemaChecks checks,
+            TableLocks tableLocks,
+            TableDependencies dependencies) {
+        this.database = database;
+        this.store = store;
+        this.isolation = isolation;
+        this.checks = checks;
+        this.tableLocks = tableLocks;
+        this.dependencies = dependencies;
+        catalogLock = new CatalogLock(database, store);
+        committed = database.cachedCatalog();
+    }
+
+    SqlCatalog committed() {
+        return committed;
+    }
+
+    @Nullable SqlCatalog edited() {
+        return edited;
+    }
+
+    boolean isChanging() {
+        return schemaChange != null;
+    }
+
+    boolean loadsInStatement() {
+        return loadsInStatement;
+    }
+
+    void readFromSnapshot() {
+        committed = database.readCatalog(store);
+    }
+
+    boolean hasUsed(TableDefinition table) {
+        return usedTableOids.contains(table.oid());
+    }
+
+    void useRows(TableDefinition table) {
+        usedTableOids.add(table.oid());
+        if (schemaChange != null) schemaChange.excludeWritersIfChanged(table.oid(), catalog());
+    }
+
+    SqlCatalog permanentCatalog() {
+        return edited == null ? committed : edited;
+    }
+
+    /// It is done before a statement, because one that loads rows could not start again.
+    void followOtherSchemaChanges(boolean holdsSnapshot) {
+        if (schemaChange == null || !catalogLock.isShared()) return;
+        if (holdsSnapshot) tolerate(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+        else if (editBase == null)
+            adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+        checks.catalogLocked();
+    }
+
+    boolean tolerate(@Nullable Bytes version) {
+        if (StoredCatalog.version(version) <= checks.expectedVersion(committed)) return false;
+        checks.tolerate(database.readCatalog(store, version));
+        return true;
+    }
+
+    /// Switches to the catalog of this version. Returns whether it is another one.
+    boolean adopt(@Nullable Bytes versionRow) {
+        if (StoredCatalog.version(versionRow) == committed.version()) return false;
+        SqlCatalog found = database.readCatalog(store, versionRow);
+        if (!checks.written().stream().allMatch(row -> row.isCurrentIn(found)))
+            throw SchemaChange.conflict();
+        if (schemaChange != null) {
+            // A running schema statement would take the others' changes for its own.
+            if (editBase != null || !catalogLock.mayMerge(committed, found))
+                throw SchemaChange.conflict();
+            if (edited != null) edited = new CatalogEdits(committed, edited).applyTo(found);
+            schemaChange.rebase(found);
+        }
+        committed = found;
+        return true;
+    }
+
+    /// Runs a schema statement. If the first one `admitsOthers`, the transaction shares the
+    /// [gate][CatalogLock].
+    public <T> T runSchemaStatement(boolean admitsOthers, Supplier<T> statement) {
+        boolean outer = statementAdmitsOthers;
+        statementAdmitsOthers = admitsOthers;
+        try {
+            return statement.get();
+        } finally {
+            statementAdmitsOthers = outer;
+        }
+    }
+
+    /// Runs its part after [#lockCatalog], in which only its own edits change the catalog.
+    public <T> T runEdits(Supplier<T> edits) {
+        SqlCatalog outer = editBase;
+        if (outer == null) editBase = permanentCatalog();
+        try {
+            T result = edits.get();
+            if (hasUnlockedEdits
+                    && catalogLock.isShared()
+                    && !database.temporary().areBeingEdited()) lockEdits();
+            return result;
+        } finally {
+            editBase = outer;
+        }
+    }
+
+    /// Waits for the schema changes that cannot run beside this one, and switches to the newest
+    /// catalog.
+    SchemaChange lockCatalog() {
+
+        adopt(catalogLock.acquire(statementAdmitsOthers && isolation == Isolation.READ_COMMITTED));
+        if (schemaChange == null) {
+            database.beginSchemaChange(committed);
+            schemaChange =
+                    new SchemaChange(
+                            database,
+                            store,
+                            committed,
+                            isolation,
+                            tableLocks,
+                            this::requireNoConflictingChange);
+            dependencies.beginSchemaChange(committed);
+            catalogLock.keepPrivileges(tableLocks);
+        }
+        checks.catalogLocked();
+        return schemaChange;
+    }
+
+    void editCatalog(SqlCatalog changed) {
+        if (database.temporary().areBeingEdited()) {
+            var _ = database.temporary().takeFrom(changed, permanentCatalog());
+            return;
+        }
+        Invariant.check(schemaChange != null, "the catalog is edited without its lock");
+        edited = database.temporary().takeFrom(changed, null);
+        hasUnlockedEdits = true;
+    }
+
+    void lockChangedTables(boolean inBlock) {
+        if (database.temporary().areBeingEdited()) return;
+        SchemaChange change = Objects.requireNonNull(schemaChange);
+        lockEdits();
+        for (TableDefinition table : committed.tables()) {
+            if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
+                change.excludeWritersIfChanged(table.oid(), catalog());
+        }
+    }
+
+    private void lockEdits() {
+        Objects.requireNonNull(schemaChange).lockChanged(catalog());
+        if (!catalogLock.isShared()) return;
+        catalogLock.lock(
+                new CatalogEdits(
+                                Objects.requireNonNullElse(editBase, committed), permanentCatalog())
+                        .claims(),
+                committed);
+        hasUnlockedEdits = false;
+        requireNoConflictingChange();
+    }
+
+    /// After a lock that may have waited for another schema change: starts the statement again if
+    /// that has changed what this one relies on.
+    private void requireNoConflictingChange() {
+        if (!catalogLock.isShared()) return;
+        catalogLock.keepPrivileges(tableLocks);
+        SqlCatalog newest = database.computeSeparately(database::readCatalog);
+        if (newest.version() == committed.version()) return;
+        if (tableLocks.lockedOids().stream()
+                        .allMatch(oid -> newest.entry(oid).equals(committed.entry(oid)))
+                && !new CatalogEdits(committed, permanentCatalog())
+                        .conflictsWith(new CatalogEdits(committed, newest))) return;
+        throw loadsIntoEarlierStorage
+                ? SchemaChange.conflict()
+                : new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+    }
+
+    private boolean discardsRowsOf(TableDefinition table) {
+        return !(catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now
+                && now.storage().id() == table.storage().id());
+    }
+
+    /// The commit will verify that there is no row at or just after this key, so a load must not
+    /// put one there from outside the transaction.
+    void relyOnAbsence(Bytes key) {
+        if (schemaChange != null && key.length() >= StorageKeys.PREFIX_BYTES)
+            schemaChange.forbidLoading(List.of(key.intAt(0)));
+    }
+
+    Optional<BulkLoad> load(TableDefinition table, List<Integer> storageIds) {
+        if (schemaChange == null) return Optional.empty();
+
+        Optional<BulkLoad> load = schemaChange.load(table.storage().keyspace(), storageIds);
+        loadsInStatement |= load.isPresent();
+        loadsIntoEarlierStorage |=
+                load.isPresent()
+                        && (editBase == null
+                                || !Collections.disjoint(
+                                        StoredCatalog.storageOf(editBase).keySet(), storageIds));
+        return load;
+    }
+
+    SqlCatalog catalog() {
+        return database.temporary().over(permanentCatalog());
+    }
+
+    void beginStatement() {
+        loadsInStatement = false;
+        loadsIntoEarlierStorage = false;
+    }
+
+    /// Null unless the rows go to storage without transactions that nobody can see yet.
+    @Nullable WriteTarget prepareWrite(TableDefinition table, List<Integer> storageIds) {
+        if (schemaChange != null) schemaChange.forbidLoading(storageIds);
+        if (schemaChange != null && schemaChange.movesRowsOf(table)) {
+            schemaChange.recordAsGarbage(storageIds);
+            return new UnpublishedRows(database.store(), table.storage().keyspace().name());
+        }
+        return null;
+    }
+
+    void dependOn(TableDefinition stored) {
+        boolean mayWaitForChange = catalogLock.isShared() && tableLocks.mode(stored.oid()) == null;
+        dependencies.add(stored);
+        if (mayWaitForChange) requireNoConflictingChange();
+    }
+
+    void keepPrivileges() {
+        catalogLock.keepPrivileges(tableLocks);
+    }
+
+    void forbidAllLoading() {
+        if (schemaChange != null) schemaChange.forbidAllLoading();
+    }
+
+    /// Returns to the edits that once led from `base` to `earlier`.
+    void rollbackTo(SqlCatalog base, @Nullable SqlCatalog earlier) {
+        edited =
+                earlier == null || base.version() == committed.version()
+                        ? earlier
+                        : new CatalogEdits(base, earlier).applyTo(committed);
+    }
+
+    /// Commits the transaction, which has changed the schema.
+    void commit() {
+        SchemaChange change = Objects.requireNonNull(schemaChange);
+        adopt(catalogLock.acquireVersion());
+        checks.catalogLocked();
+        change.lockChanged(catalog());
+        dependencies.requireVersions(store);
+        tableLocks.fences().endWithCommit(store);
+        SqlCatalog published = change.publish(permanentCatalog());
+        catalogLock.recordCommit(committed, published);
+        store.commit();
+        tableLocks.ended(store);
+        database.endSchemaChange(published);
+        database.temporary().commit(published);
+    }
+}

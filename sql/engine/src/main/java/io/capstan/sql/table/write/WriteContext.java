@@ -1,0 +1,47 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.binder.VariableValues;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.TableContext;
+import io.capstan.sql.table.statistics.SessionStatistics;
+
+/// What changing a table needs of the session.
+public interface WriteContext extends TableContext {
+    /// The writes of the running statement.
+    StatementWrites writes();
+
+    /// Those of the routine whose schema statement is running.
+    VariableValues variables();
+
+    DeferredChecks deferredChecks();
+
+    /// Whether `session_replication_role` switches off foreign keys and ordinary triggers.
+    boolean isReplica();
+
+    /// The number of writes from which on a statement stages them; 0 for never.
+    int stagingRows();
+
+    CommandProgress progress();
+
+    SessionStatistics statistics();
+
+    /// The table, which belongs to the catalog of [#names], with its expressions bound.
+    WritableTable writable(TableDefinition table);
+
+    /// Tells the open cursors that the statement updates or deletes this row.
+    void rowChanged(StoredTable table, RowChange change);
+
+    /// A key for a row of a table without primary key.
+    Bytes newRowId();
+
+    /// Fails unless the user may draw from the sequence in a default of the table.
+    void requireDrawing(TableDefinition table, int sequenceOid);
+
+    /// Runs the action of a foreign key, whose user has not named the table.
+    void runAsOwnerOf(TableDefinition table, Runnable action);
+
+    /// Fails during a refresh or an index build, which the action would outlast.
+    void requireUnrestricted(String action);
+}

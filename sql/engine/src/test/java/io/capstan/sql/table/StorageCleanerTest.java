@@ -1,0 +1,135 @@
+package io.capstan.sql.table;
+
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.CatalogRestore;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.session.TestDatabase;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.MemoryKvDatabase;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.StorageCleaner;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A cleaner that is overtaken by a restore.
+class StorageCleanerTest {
+    private static final String KEYSPACE = "sql.capstan";
+
+    private final TestDatabase db = new TestDatabase();
+    private final MemoryKvDatabase store = db.store();
+
+    /// The cleaner's commits are its claim, then for table and index the rows and the record.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void restoredRowsSurviveADelayedCleaner(int commitsBeforeRestore) {
+        db.execute("create table t (a int primary key, b int unique); insert into t values (1, 2)");
+        List<KvPage.Entry> saved = rows();
+        db.execute("drop table t");
+        restoreAfter(commitsBeforeRestore, saved);
+        db.execute("vacuum");
+        assertThat(db.connect().rows("select a from t where b = 2")).containsExactly("1");
+    }
+
+    @Test
+    void aLoadThatHasLostItsLockHoldsOffTheBackgroundCleanerUntilItCommits() {
+        db.execute("create table t (a int primary key)");
+        db.execute("begin; truncate t; insert into t select generate_series(1, 10000)");
+        store.loseLocks();
+        long now = System.currentTimeMillis() * 1000;
+        assertThat(cleanAt(now)).isFalse();
+        assertThat(db.outcome("commit")).isEqualTo("COMMIT");
+        assertThat(cleanAt(now)).isTrue();
+        assertThat(db.rows("select count(*) from t")).containsExactly("10000");
+    }
+
+    @Test
+    void anEqualRecordThatARestoreBringsBackIsClaimedAnew() {
+        db.execute("create table t (a int primary key); insert into t values (1); drop table t");
+        restoreAfter(2, rows());
+        db.execute("vacuum");
+        assertThat(rows()).allMatch(row -> row.key().intAt(0) == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drop table q", "truncate q"})
+    void aDelayedCleanerDoesNotReachALaterKeyspaceOfTheSameName(String mistake) {
+        db.execute(
+                "create table q (a int primary key) with (replication = quorum, conflict = lww)");
+        db.execute("insert into q values (1)");
+        String name = store.keyspaces().getLast().name();
+        var all = new KvScan(name, Bytes.EMPTY, Bytes.EMPTY, 100, null);
+        KvPage.Entry row = store.scan(all, null).entries().getFirst();
+        db.execute(mistake);
+        store.beforeNextPinnedChange(() -> {
+            store.dropKeyspace(name);
+            store.createKeyspace(name, Map.of("replication", "quorum", "conflict", "lww"));
+            store.put(name, row.key(), row.value(), null);
+            rows().stream()
+                    .filter(found -> found.key().startsWith(StorageKeys.GARBAGE))
+                    .forEach(found -> store.delete(KEYSPACE, found.key(), null));
+        });
+        db.execute("vacuum");
+        assertThat(store.scan(all, null).entries()).containsExactly(row);
+    }
+
+    @Test
+    void aKeyspaceThatARestoreLeftUnusedStaysUntilItsTime() {
+        String name = KEYSPACE + ".table_1";
+        store.createKeyspace(name, Map.of());
+        db.execute("create table t ()");
+        StoredCatalog catalog =
+                new StoredCatalog(
+                        KEYSPACE,
+                        rows().stream().collect(toMap(KvPage.Entry::key, KvPage.Entry::value)));
+        CatalogRestore.Writes writes =
+                (keyspace, key, value) -> {
+                    if (value == null) store.delete(keyspace, key, null);
+                    else store.put(keyspace, key, value, null);
+                };
+        new CatalogRestore(catalog, writes, 0).publish(catalog, Map.of(name, 100L));
+        assertThat(cleanAt(99)).isFalse();
+        assertThat(store.pin(name)).isPresent();
+        assertThat(cleanAt(100)).isTrue();
+        assertThat(store.pin(name)).isEmpty();
+    }
+
+    private boolean cleanAt(long micros) {
+        WaitLimit unlimited =
+                new WaitLimit() {
+                    @Override
+                    public void check() {}
+
+                    @Override
+                    public long lockTimeoutMillis() {
+                        return 0;
+                    }
+                };
+        var database = new Database(store, "capstan", new CatalogCache(), unlimited, () -> micros);
+        return new StorageCleaner(database).run();
+    }
+
+    private void restoreAfter(int commits, List<KvPage.Entry> saved) {
+        for (int i = 0; i < commits; i++) store.beforeNextCommit(() -> {});
+        store.beforeNextCommit(() -> {
+            rows().forEach(row -> store.delete(KEYSPACE, row.key(), null));
+            saved.stream()
+                    .filter(row -> !row.key().equals(StorageKeys.CLEANER_EPOCH))
+                    .forEach(row -> store.put(KEYSPACE, row.key(), row.value(), null));
+        });
+    }
+
+    private List<KvPage.Entry> rows() {
+        return store.scan(new KvScan(KEYSPACE, Bytes.EMPTY, Bytes.EMPTY, 100, null), null)
+                .entries();
+    }
+}

@@ -1,0 +1,107 @@
+package io.capstan.sql.execution;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.RowProgramRunner;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.type.ValueEncoding;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the columns of a program in a stored row, without decoding any. A column is decoded when a
+/// condition first needs it, and goes to the output as the bytes that it was.
+final class StoredRow {
+    /// A table has fewer columns, dropped ones included.
+    private static final int MAX_NUMBER = Short.MAX_VALUE;
+
+    private static final int ABSENT = -1;
+
+    private final RowProgram.StoredColumn[] columns;
+    private final int[] indexByNumber;
+    private final int storedCount;
+
+    /// Where each value's header begins, where its content begins, and where that ends.
+    private final int[] headers;
+
+    private final int[] starts;
+    private final int[] ends;
+    private final RowProgramRunner.Rows rows;
+    private Bytes value = Bytes.EMPTY;
+    private int at;
+
+    StoredRow(List<RowProgram.StoredColumn> wanted, RowProgramRunner.Rows rows) {
+        this.rows = rows;
+        columns = wanted.toArray(new RowProgram.StoredColumn[0]);
+        int lastNumber = wanted.stream().mapToInt(RowProgram.StoredColumn::number).max().orElse(0);
+        if (lastNumber > MAX_NUMBER)
+            throw new MalformedDataException("there is no column " + lastNumber);
+        indexByNumber = new int[lastNumber + 1];
+        Arrays.fill(indexByNumber, ABSENT);
+        for (int i = 0; i < columns.length; i++) indexByNumber[columns[i].number()] = i;
+        storedCount = columns.length - (indexByNumber[0] == ABSENT ? 0 : 1);
+        headers = new int[columns.length];
+        starts = new int[columns.length];
+        ends = new int[columns.length];
+    }
+
+    /// Moves to the next row of the table; false at the end.
+    boolean next() {
+        while (rows.next()) {
+            value = rows.value();
+            if (value.at(0) == ValueEncoding.ROW_FORMAT) {
+                findColumns();
+                return true;
+            }
+            if (!VersionCopy.isCopy(rows.key(), value))
+                throw new MalformedDataException("a row has an unknown format");
+        }
+        return false;
+    }
+
+    private void findColumns() {
+        Arrays.fill(headers, ABSENT);
+        at = 1;
+        for (int left = storedCount; left > 0 && at < value.length(); ) {
+            int number = varint();
+            int header = at;
+            int length = Math.max(0, varint() - 1);
+            int index = number < indexByNumber.length ? indexByNumber[number] : ABSENT;
+            if (index != ABSENT) {
+                headers[index] = header;
+                starts[index] = at;
+                ends[index] = at + length;
+                left--;
+            }
+            at = Math.addExact(at, length);
+        }
+    }
+
+    private int varint() {
+        int first = value.at(at++);
+        return first >= 0 ? first : (first & 0x7f) | varint() << 7;
+    }
+
+    @Nullable Object decode(int index) {
+        RowProgram.StoredColumn column = columns[index];
+        if (headers[index] == ABSENT) return column.number() == 0 ? rowId() : column.missingValue();
+        if (value.at(headers[index]) == 0) return null;
+        return ValueEncoding.decode(column.type(), value, starts[index], ends[index]);
+    }
+
+    private Bytes rowId() {
+        Bytes key = rows.key();
+        return key.slice(StorageKeys.PREFIX_BYTES, key.length());
+    }
+
+    /// The columns that are sent, in their order.
+    void copyTo(WireWriter out) {
+        for (int i = 0; i < columns.length; i++) {
+            if (!columns[i].isSent()) continue;
+            if (headers[i] == ABSENT) ValueEncoding.write(out, columns[i].type(), decode(i));
+            else out.raw(value.slice(headers[i], ends[i]));
+        }
+    }
+}
