@@ -12,6 +12,6 @@
   <artifactId>capstan-membership</artifactId>
   <name>Capstan membership: who is in the cluster and who is suspected</name>
   <dependencies>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kernel</artifactId></dependency>
   </dependencies>
 </project>

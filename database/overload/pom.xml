@@ -11,8 +11,6 @@
   </parent>
   <artifactId>capstan-overload</artifactId>
   <name>Capstan overload: what to delay or refuse when there is too much work</name>
-  <!-- Applications load this module, and may run on Java 21. -->
-  <properties><java.release>21</java.release></properties>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
   </dependencies>

@@ -12,6 +12,6 @@
   <artifactId>capstan-replication</artifactId>
   <name>Capstan replication: how one shard's copies agree</name>
   <dependencies>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kernel</artifactId></dependency>
   </dependencies>
 </project>

@@ -12,6 +12,6 @@
   <artifactId>capstan-storage</artifactId>
   <name>Capstan storage: log, recovery, snapshots, versioned keys</name>
   <dependencies>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kernel</artifactId></dependency>
   </dependencies>
 </project>

@@ -15,7 +15,6 @@
   <properties><java.release>21</java.release></properties>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-overload</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>

@@ -13,6 +13,7 @@
   <name>Capstan sagas: stores and runs them</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-overload</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-engine</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>

@@ -11,7 +11,7 @@ require_jdk25
 begin_cluster
 on 1 table create demo >/dev/null
 on 1 table create baskets --replication quorum --conflict siblings >/dev/null
-classpath=$(printf '%s:' "$(current_build)"/lib/{capstan-core,capstan-overload,capstan-client,netty,jspecify}-*.jar)$work/classes
+classpath=$(printf '%s:' "$(current_build)"/lib/{capstan-core,capstan-client,netty,jspecify}-*.jar)$work/classes
 "$JDK25/bin/javac" --release 21 -cp "$classpath" -d "$work/classes" "$root/scripts/live/clients/FirstClient.java"
 for home in "$JDK25" ${JAVA21_HOME:+"$JAVA21_HOME"}; do
     # shellcheck disable=SC2086

@@ -13,6 +13,7 @@
   <name>Capstan sql-values: types and functions</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-syntax</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kernel</artifactId></dependency>
     <!-- Indexes store its sort keys, so another version is another stored format. -->
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
   </dependencies>

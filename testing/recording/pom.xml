@@ -13,6 +13,7 @@
   <name>Capstan recording: what clients did, the verdict on it, and the text of scenarios</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kernel</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId></dependency>
   </dependencies>
 </project>

@@ -1,9 +1,9 @@
 package io.capstan.server;
 
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.cql.CqlGateway;
 import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
+import io.capstan.kernel.program.ShardPrograms;
 
 /// The shard programs of all gateways. Every node has them, whichever ports it opens, because any
 /// replica must be able to apply their entries.

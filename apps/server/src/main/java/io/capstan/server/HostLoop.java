@@ -2,8 +2,8 @@ package io.capstan.server;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Clock;
 import io.capstan.core.request.RequestPort;
+import io.capstan.kernel.port.Clock;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.host.WakingPort;

@@ -1,9 +1,9 @@
 package io.capstan.server;
 
-import io.capstan.core.port.Disk;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.recovery.StoppedFolder;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.PortFailure;

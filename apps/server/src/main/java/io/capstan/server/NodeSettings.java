@@ -28,7 +28,7 @@ import java.util.Optional;
 /// - `dialOverrides`: replaces the dialled address of some peers; tests put proxies there.
 /// - `sagaHosts`: the hosts that the HTTP steps of sagas may call.
 /// - `blockCacheBytes`: the memory for blocks of the store's files, outside the heap.
-/// - `memoryBytes`: the limit of its [io.capstan.core.memory.NodeMemory].
+/// - `memoryBytes`: the limit of its [io.capstan.kernel.memory.NodeMemory].
 public record NodeSettings(
         HostOptions host,
         BootstrapSource bootstrapSource,

@@ -1,7 +1,7 @@
 package io.capstan.node;
 
 import io.capstan.core.policy.ProtocolRegistry;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.replication.multiprimary.MultiPrimaryProtocol;
 import io.capstan.replication.paxos.PaxosProtocol;
 import io.capstan.replication.pbft.PbftProtocol;

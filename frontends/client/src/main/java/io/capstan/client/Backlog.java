@@ -1,10 +1,10 @@
 package io.capstan.client;
 
+import io.capstan.core.overload.QueueDelay;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RetryAfter;
-import io.capstan.overload.QueueDelay;
 import java.util.Optional;
 
 /// Sheds from the requests that wait for room in the [InFlightWindow], by the rule of a node's

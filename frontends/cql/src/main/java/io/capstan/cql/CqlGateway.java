@@ -1,10 +1,10 @@
 package io.capstan.cql;
 
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.cql.catalog.SchemaRows;
 import io.capstan.cql.session.CqlNode;
 import io.capstan.cql.store.ClusterRowStore;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.RemoteClient;

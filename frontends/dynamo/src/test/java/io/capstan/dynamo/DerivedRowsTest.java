@@ -3,12 +3,12 @@ package io.capstan.dynamo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Catalog;
 import io.capstan.dynamo.store.ItemCounts;
+import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.serving.json.Json;
 import java.time.Duration;
 import java.util.List;

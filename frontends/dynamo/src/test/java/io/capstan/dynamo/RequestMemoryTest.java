@@ -2,8 +2,8 @@ package io.capstan.dynamo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.memory.MemoryAccount;
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.MemoryAccount;
+import io.capstan.kernel.memory.NodeMemory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package io.capstan.dynamo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueJson;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.json.Json;

@@ -3,7 +3,6 @@ package io.capstan.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
 import io.capstan.etcd.message.Auth;
 import io.capstan.etcd.message.Concurrency;
@@ -15,6 +14,7 @@ import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.message.Watch.WatchResponse;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.disk.SimDisk;
 import io.capstan.sim.fault.FaultKind;

@@ -4,12 +4,12 @@ import static io.capstan.etcd.SimulatedEtcd.putOf;
 import static io.capstan.etcd.SimulatedEtcd.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.memory.MemoryAccount;
-import io.capstan.core.memory.NodeMemory;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.ProtoJson;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
+import io.capstan.kernel.memory.MemoryAccount;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.serving.json.Json;
 import io.capstan.serving.json.library.JsonText;
 import io.capstan.sim.gateway.HttpCall;

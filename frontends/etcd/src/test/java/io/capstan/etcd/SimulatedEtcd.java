@@ -3,7 +3,6 @@ package io.capstan.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
@@ -14,6 +13,7 @@ import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
 import io.capstan.etcd.space.SpaceLimits;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.GatewayKind;

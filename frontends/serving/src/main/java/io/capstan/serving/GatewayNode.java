@@ -1,6 +1,6 @@
 package io.capstan.serving;
 
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.Backpressure;
 import io.capstan.serving.cluster.Cluster;

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// What the SQL sessions of a node know of the [copies of version
-/// rows][io.capstan.sql.layout.VersionCopy], and the background task that writes those
-/// they have missed. Statements never wait for it.
+/// rows][io.capstan.sql.layout.VersionCopy], and the background task that writes those they have
+/// missed. Statements never wait for it.
 ///
 /// All of this is a hint: a transaction reads a copy before it relies on it.
 public final class VersionCopies {

@@ -1,6 +1,6 @@
 package io.capstan.operatorsim;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.operation.Action;
 import io.capstan.operatorsim.operation.Cell;

@@ -1,7 +1,7 @@
 package io.capstan.operatorsim;
 
-import io.capstan.core.program.WorkLimits;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.program.WorkLimits;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.cluster.Machines;
 import io.capstan.operatorsim.operation.Subject;

@@ -1,8 +1,8 @@
 package io.capstan.sqlsim;
 
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.cache.MemoryPlan;
 import io.capstan.sim.cache.NearCachePlan;
 import io.capstan.sim.copy.CopyPlan;

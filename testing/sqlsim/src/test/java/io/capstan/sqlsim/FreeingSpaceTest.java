@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.Cells;
 import io.capstan.core.crdt.CrdtUpdate;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.Cells;
 import io.capstan.sim.disk.SimDisk;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sql.error.SqlException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sqlsim.process.SqlConnection;

@@ -24,7 +24,7 @@ import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.saga.engine.SagaEngine;
 import io.capstan.saga.engine.port.HttpAnswer;
 import io.capstan.saga.engine.port.HttpCall;

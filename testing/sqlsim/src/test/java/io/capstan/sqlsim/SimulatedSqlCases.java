@@ -2,7 +2,6 @@ package io.capstan.sqlsim;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
@@ -10,6 +9,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;

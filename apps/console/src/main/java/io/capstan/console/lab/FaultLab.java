@@ -14,7 +14,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import java.time.Duration;
 import java.util.List;

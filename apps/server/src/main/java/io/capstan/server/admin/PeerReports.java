@@ -1,7 +1,7 @@
 package io.capstan.server.admin;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.health.NodeReport;
 import java.net.http.HttpRequest;

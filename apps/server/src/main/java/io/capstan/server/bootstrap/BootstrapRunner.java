@@ -2,11 +2,11 @@ package io.capstan.server.bootstrap;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Disk;
 import io.capstan.core.port.Entropy;
 import io.capstan.core.port.Network;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.BootstrapMessage;
 import io.capstan.node.identity.BootstrapProposal;
 import io.capstan.node.identity.ClusterBootstrap;

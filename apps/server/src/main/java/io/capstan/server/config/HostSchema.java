@@ -2,7 +2,7 @@ package io.capstan.server.config;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
 import io.capstan.storage.log.LogOptions;

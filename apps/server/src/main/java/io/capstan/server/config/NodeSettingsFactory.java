@@ -1,8 +1,8 @@
 package io.capstan.server.config;
 
 import io.capstan.core.locality.Locality;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.etcd.space.SpaceLimits;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
 import io.capstan.saga.http.AllowedHosts;

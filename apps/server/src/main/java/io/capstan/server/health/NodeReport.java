@@ -1,6 +1,6 @@
 package io.capstan.server.health;
 
-import io.capstan.core.actor.ReplicaRole;
+import io.capstan.kernel.actor.ReplicaRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.capstan.server.health;
 
-import io.capstan.core.actor.ActorStatus;
+import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.overload.OverloadStatus;

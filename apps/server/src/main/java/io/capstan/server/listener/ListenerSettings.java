@@ -1,6 +1,6 @@
 package io.capstan.server.listener;
 
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 

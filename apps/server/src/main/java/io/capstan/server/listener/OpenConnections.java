@@ -1,6 +1,6 @@
 package io.capstan.server.listener;
 
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeSecurity;

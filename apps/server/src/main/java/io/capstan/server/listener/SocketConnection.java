@@ -2,8 +2,8 @@ package io.capstan.server.listener;
 
 import io.capstan.client.Requester;
 import io.capstan.core.Bytes;
-import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.NodeTls;
 import io.capstan.serving.session.ClientConnection;

@@ -1,9 +1,9 @@
 package io.capstan.server.port;
 
 import io.capstan.core.catalog.Job;
-import io.capstan.core.port.Readers;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.port.Readers;
+import io.capstan.kernel.port.RowProgramRunner;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.capstan.server.port;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.port.Clock;
-import io.capstan.core.time.TimeInterval;
+import io.capstan.kernel.port.Clock;
+import io.capstan.kernel.time.TimeInterval;
 import java.time.Duration;
 
 /// The machine's clocks. The wall clock is assumed to be within `clock.max_error` of true time;

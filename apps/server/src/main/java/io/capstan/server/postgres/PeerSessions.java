@@ -1,6 +1,6 @@
 package io.capstan.server.postgres;
 
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.server.admin.AdminResponse;

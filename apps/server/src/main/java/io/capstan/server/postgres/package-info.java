@@ -1,5 +1,5 @@
-/// The SQL port: runs the sessions of `io.capstan.postgres` on a listener, and gives them
-/// their way to the cluster's data. Start with [io.capstan.server.postgres.PostgresProtocol].
+/// The SQL port: runs the sessions of `io.capstan.postgres` on a listener, and gives them their way
+/// to the cluster's data. Start with [io.capstan.server.postgres.PostgresProtocol].
 @NullMarked
 package io.capstan.server.postgres;
 

@@ -1,8 +1,8 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.actor.ActorAddress;
 import java.util.ArrayDeque;
 import java.util.List;
 

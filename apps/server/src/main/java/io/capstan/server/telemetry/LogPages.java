@@ -1,6 +1,6 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.trace.TraceStage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

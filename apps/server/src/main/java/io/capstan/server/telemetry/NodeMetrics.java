@@ -1,9 +1,9 @@
 package io.capstan.server.telemetry;
 
 import io.capstan.core.id.ShardId;
-import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.replica.MemoryUsage;

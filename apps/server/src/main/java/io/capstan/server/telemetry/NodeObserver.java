@@ -1,21 +1,21 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.port.Clock;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.port.Clock;
+import io.capstan.kernel.trace.TraceStage;
 import io.capstan.node.actor.HostObserver;
 import java.time.Instant;
 import java.util.Collection;

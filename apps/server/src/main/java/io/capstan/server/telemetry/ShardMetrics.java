@@ -1,9 +1,9 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;

@@ -1,7 +1,7 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.actor.ActorAddress;
 
 /// One span of a traced request on a node: a piece of work, or a wait.
 ///

@@ -1,8 +1,8 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.TraceStage;
 import io.capstan.server.telemetry.Span.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;

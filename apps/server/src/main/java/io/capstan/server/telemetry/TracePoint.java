@@ -1,8 +1,8 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.TraceStage;
 
 /// A traced request reached a stage on this node, at this wall clock time in microseconds since
 /// 1970.

@@ -3,12 +3,12 @@ package io.capstan.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Lie;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.VersionStatus;
 import io.capstan.node.keys.Accusation;

@@ -2,7 +2,6 @@ package io.capstan.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -12,6 +11,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.server.health.NodeReport.PeerReport;
 import io.capstan.server.health.NodeReport.ReplicaReport;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.capstan.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -18,6 +17,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.health.NodeReport.LostReport;

@@ -2,10 +2,6 @@ package io.capstan.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -18,6 +14,10 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;

@@ -2,7 +2,7 @@ package io.capstan.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.time.TimeInterval;
+import io.capstan.kernel.time.TimeInterval;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package io.capstan.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.time.HybridClock;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.time.HybridClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

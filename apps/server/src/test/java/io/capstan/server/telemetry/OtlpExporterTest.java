@@ -3,10 +3,10 @@ package io.capstan.server.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.TraceStage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,12 +2,12 @@ package io.capstan.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.TraceStage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

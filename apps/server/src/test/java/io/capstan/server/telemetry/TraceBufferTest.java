@@ -2,10 +2,10 @@ package io.capstan.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.TraceStage;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the buffer keeps the newest trace points.

@@ -1,5 +1,5 @@
-/// The five interfaces that a real server and the simulator implement differently: network, disk,
-/// key-value store, clock and random numbers.
+/// The ports that clients and nodes share: the network and random numbers. A real process and the
+/// simulator implement them differently.
 @NullMarked
 package io.capstan.core.port;
 

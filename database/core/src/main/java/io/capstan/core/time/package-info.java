@@ -1,5 +1,4 @@
-/// Clocks and timestamps: hybrid, interval, Lamport and vector clocks, and the current time that
-/// every step receives.
+/// Timestamps and vector clocks.
 @NullMarked
 package io.capstan.core.time;
 

@@ -1,4 +1,4 @@
-/// What a node reports about itself: trace contexts, events and coverage marks.
+/// The trace context that a request carries.
 @NullMarked
 package io.capstan.core.trace;
 

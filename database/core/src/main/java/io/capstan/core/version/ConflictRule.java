@@ -64,7 +64,7 @@ public enum ConflictRule implements Conflict {
     },
 
     /// Every column, and every element of a collection, has a timestamp of its own, and the later
-    /// one wins. Merge such rows with `io.capstan.core.cell.CellRows`.
+    /// one wins. Merge such rows with `io.capstan.kernel.cell.CellRows`.
     CELLS {
         @Override
         List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {

@@ -1,10 +1,10 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Outbox;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Outbox;
 import io.capstan.membership.swim.SwimMark;
 import io.capstan.membership.swim.SwimMessage;
 import io.capstan.membership.swim.SwimOutput;

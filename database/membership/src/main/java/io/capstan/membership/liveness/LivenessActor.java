@@ -1,16 +1,16 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.membership.swim.SwimMember;
 import io.capstan.membership.swim.SwimMessage;
 import io.capstan.membership.swim.SwimOptions;

@@ -1,11 +1,11 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.swim.MemberUpdate;
 import io.capstan.membership.swim.SwimMessage;
 import java.util.ArrayList;

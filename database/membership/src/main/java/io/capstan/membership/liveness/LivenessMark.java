@@ -1,6 +1,6 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// The coverage marks of the liveness layer.
 public enum LivenessMark implements CoverageMark {

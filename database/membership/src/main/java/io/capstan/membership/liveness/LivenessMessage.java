@@ -1,6 +1,6 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.actor.Message;
+import io.capstan.kernel.actor.Message;
 import io.capstan.membership.swim.SwimMessage;
 
 /// The messages between the liveness actors of two nodes.

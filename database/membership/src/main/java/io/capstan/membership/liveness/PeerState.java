@@ -1,7 +1,7 @@
 package io.capstan.membership.liveness;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.phi.DetectionTimeouts;
 import io.capstan.membership.phi.PhiAccrualDetector;
 

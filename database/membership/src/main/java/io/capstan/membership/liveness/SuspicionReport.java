@@ -1,7 +1,7 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.swim.ProbeResult;
 import io.capstan.membership.swim.SuspicionDetail;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.capstan.membership.phi;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 
 /// A phi accrual failure detector for the link from one peer. It records when the peer was last
 /// heard and judges its silence since then. Pure arithmetic on the given times.

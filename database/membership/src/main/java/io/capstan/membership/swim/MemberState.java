@@ -1,7 +1,7 @@
 package io.capstan.membership.swim;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

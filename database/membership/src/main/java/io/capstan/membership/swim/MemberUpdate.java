@@ -1,7 +1,7 @@
 package io.capstan.membership.swim;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 
 /// A statement of node `by` about a member: alive (only the member itself says so), suspected or
 /// dead.

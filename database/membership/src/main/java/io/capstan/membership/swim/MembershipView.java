@@ -1,8 +1,8 @@
 package io.capstan.membership.swim;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.capstan.membership.swim;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// The coverage marks of SWIM.
 public enum SwimMark implements CoverageMark {

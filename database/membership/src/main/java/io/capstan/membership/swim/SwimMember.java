@@ -1,8 +1,8 @@
 package io.capstan.membership.swim;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.Liveness;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.capstan.membership.swim;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 
 /// Receives the output of a [SwimMember].
 public interface SwimOutput {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.swim.MemberUpdate;
 import io.capstan.membership.swim.SwimMessage;
 import java.util.HexFormat;

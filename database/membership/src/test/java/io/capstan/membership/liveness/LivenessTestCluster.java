@@ -1,15 +1,15 @@
 package io.capstan.membership.liveness;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.time.TimeInterval;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.time.TimeInterval;
+import io.capstan.kernel.trace.CoverageMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -2,8 +2,8 @@ package io.capstan.membership.phi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.Liveness;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.capstan.membership.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.Liveness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

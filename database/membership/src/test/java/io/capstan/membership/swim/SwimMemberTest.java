@@ -2,8 +2,8 @@ package io.capstan.membership.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

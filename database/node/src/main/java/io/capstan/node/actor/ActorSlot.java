@@ -1,14 +1,14 @@
 package io.capstan.node.actor;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Message;
 import io.capstan.core.port.Network.Priority;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.time.CurrentTime;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,5 @@
 package io.capstan.node.actor;
 
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.ActorInput;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
@@ -15,7 +11,11 @@ import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.trace.TraceStage;
 import java.util.Collection;
 import java.util.Optional;
 

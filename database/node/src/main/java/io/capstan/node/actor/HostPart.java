@@ -1,12 +1,12 @@
 package io.capstan.node.actor;
 
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 
 /// Work of a node that the host runs once in every turn: checking deadlines, following the catalog,
 /// removing old versions. `HostWiring` lists all parts in their order.
 ///
 /// A part uses the node's other objects directly. Work that only reacts to messages, requests and
-/// timers is an [io.capstan.core.actor.Actor] instead.
+/// timers is an [io.capstan.kernel.actor.Actor] instead.
 ///
 /// A busy node calls all three methods in every turn. So they return at once, and allocate nothing,
 /// when nothing is due.

@@ -1,7 +1,7 @@
 package io.capstan.node.actor;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Timer;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Timer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -99,7 +99,8 @@ public final class Timers {
     }
 
     /// Takes the next timer that is due at `now`, or null.
-    @Nullable public DueTimer poll(long now) {
+    @Nullable
+    public DueTimer poll(long now) {
         ArmedTimer head = head();
         if (head == null || head.deadline > now) return null;
         queue.poll();

@@ -1,12 +1,12 @@
 package io.capstan.node.catalog;
 
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Outbox;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.time.CurrentTime;
 
 /// An actor of the node itself that works by calls to the system table. It has no peers and no log:
 /// its only inputs are requests, its timer, and the answers to its calls.

@@ -1,10 +1,10 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;

@@ -1,16 +1,16 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;

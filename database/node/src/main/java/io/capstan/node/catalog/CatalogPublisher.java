@@ -1,9 +1,6 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.NodeEntry;
@@ -22,8 +19,11 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.identity.InitialCluster;
 import java.time.Duration;
 import java.util.ArrayList;

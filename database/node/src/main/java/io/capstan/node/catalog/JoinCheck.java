@@ -2,8 +2,8 @@ package io.capstan.node.catalog;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
-import io.capstan.core.port.Disk;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.BootstrapMessage;
 import io.capstan.node.identity.BootstrapProposal;
 import io.capstan.node.identity.Identity;

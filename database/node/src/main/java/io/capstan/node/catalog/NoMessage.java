@@ -1,6 +1,6 @@
 package io.capstan.node.catalog;
 
-import io.capstan.core.actor.Message;
+import io.capstan.kernel.actor.Message;
 
 /// The message type of actors that send none and work by requests alone.
 public sealed interface NoMessage extends Message {

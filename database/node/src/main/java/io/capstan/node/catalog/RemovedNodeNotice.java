@@ -1,9 +1,9 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Disk;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.Identity;
 import java.util.Optional;
 

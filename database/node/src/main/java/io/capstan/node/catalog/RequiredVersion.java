@@ -3,8 +3,8 @@ package io.capstan.node.catalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
-import io.capstan.core.port.Disk;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.DualSlotFile;
 import java.util.Optional;
 

@@ -19,9 +19,9 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.time.CurrentTime;
 import java.util.List;
 import java.util.TreeSet;
 

@@ -19,7 +19,7 @@ import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import java.util.List;

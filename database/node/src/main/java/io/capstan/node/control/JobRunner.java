@@ -1,14 +1,14 @@
 package io.capstan.node.control;
 
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogActor;
 import io.capstan.node.catalog.MemberVersions;

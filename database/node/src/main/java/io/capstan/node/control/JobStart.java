@@ -9,7 +9,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.Jobs;

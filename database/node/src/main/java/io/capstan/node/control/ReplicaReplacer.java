@@ -1,9 +1,6 @@
 package io.capstan.node.control;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -14,7 +11,10 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogActor;
 import io.capstan.node.catalog.NoMessage;

@@ -2,11 +2,11 @@ package io.capstan.node.control;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.placement.PlacementRule;
 import java.util.ArrayList;

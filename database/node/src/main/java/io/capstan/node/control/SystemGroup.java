@@ -1,6 +1,5 @@
 package io.capstan.node.control;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
@@ -14,6 +13,7 @@ import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.NodeStates;

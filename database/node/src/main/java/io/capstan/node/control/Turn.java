@@ -1,7 +1,7 @@
 package io.capstan.node.control;
 
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.NoMessage;
 
 /// One step of the [JobRunner]: its time, and where its calls go.

@@ -2,7 +2,7 @@ package io.capstan.node.dispatch;
 
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 
 /// Decides whether and when the node works on a client's request. Every such request passes it
 /// once, after the access check. The calls of actors do not.

@@ -1,6 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -12,6 +11,7 @@ import io.capstan.core.request.RetryAfter;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.RequestMarks;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogCopyReads;

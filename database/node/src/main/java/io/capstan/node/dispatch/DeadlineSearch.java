@@ -1,12 +1,12 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.ProgramRows;
-import io.capstan.core.program.ShardProgram;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.program.Deadline;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardProgram;
 import io.capstan.storage.shard.DeadlineIndex;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Message;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -13,6 +9,10 @@ import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Message;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.membership.liveness.LivenessCodec;
 import io.capstan.membership.liveness.LivenessMessage;

@@ -1,6 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.ActorInput;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -9,6 +8,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.wire.Envelope;
+import io.capstan.kernel.actor.ActorInput;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.WaitingRequests;

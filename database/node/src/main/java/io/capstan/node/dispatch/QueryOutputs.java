@@ -7,7 +7,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.RetryAfter;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 
 /// Limits the outputs of programs' queries that wait for the end of one turn. A thousand short
 /// requests could otherwise fill the heap before any gateway has been charged for their answers.

@@ -1,8 +1,8 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.port.Readers;
 import io.capstan.core.request.Result;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.port.Readers;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;

@@ -1,8 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.PublicKeys;
@@ -10,6 +7,9 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.Protocols;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;

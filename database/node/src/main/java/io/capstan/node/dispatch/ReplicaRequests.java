@@ -1,6 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -15,6 +14,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogChangeReads;
 import io.capstan.node.catalog.LostHistory;

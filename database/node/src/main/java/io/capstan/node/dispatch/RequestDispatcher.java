@@ -1,10 +1,5 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -15,9 +10,14 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Timers;

@@ -1,9 +1,6 @@
 package io.capstan.node.feed;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ReplicaRole;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
@@ -24,6 +21,9 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.storage.shard.MergedChanges;

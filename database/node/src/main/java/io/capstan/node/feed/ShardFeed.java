@@ -1,7 +1,6 @@
 package io.capstan.node.feed;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.feed.FeedSpans;
@@ -15,8 +14,9 @@ import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.storage.shard.MergedChanges;

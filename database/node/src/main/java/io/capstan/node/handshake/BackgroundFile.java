@@ -1,8 +1,8 @@
 package io.capstan.node.handshake;
 
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.DualSlotFile;
 import java.util.Optional;
 import java.util.function.Consumer;

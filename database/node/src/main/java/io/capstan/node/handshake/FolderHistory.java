@@ -1,7 +1,7 @@
 package io.capstan.node.handshake;
 
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.replica.OutdatedReplicas;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.capstan.node.handshake;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.Frame;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.message.FrameOrigin;
 import java.time.Duration;

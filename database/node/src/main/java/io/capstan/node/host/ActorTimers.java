@@ -1,9 +1,9 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Message;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.actor.Timers;

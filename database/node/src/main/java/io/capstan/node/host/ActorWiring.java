@@ -1,8 +1,8 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFetcher;

@@ -1,8 +1,8 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;

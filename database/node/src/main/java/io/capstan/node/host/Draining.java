@@ -1,7 +1,7 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.Replicas;

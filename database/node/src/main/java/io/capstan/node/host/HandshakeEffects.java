@@ -1,7 +1,7 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;

@@ -1,10 +1,10 @@
 package io.capstan.node.host;
 
-import io.capstan.core.port.Clock;
-import io.capstan.core.time.CurrentTime;
-import io.capstan.core.time.HybridClock;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.time.TimeInterval;
+import io.capstan.kernel.port.Clock;
+import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.time.HybridClock;
+import io.capstan.kernel.time.TimeInterval;
 
 /// The node's clocks: the two clocks of the machine, and the hybrid clock.
 final class HostClock {

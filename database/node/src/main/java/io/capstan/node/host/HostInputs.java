@@ -2,7 +2,7 @@ package io.capstan.node.host;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.dispatch.LocalRequests;
 import io.capstan.node.dispatch.MessageDispatcher;

@@ -1,6 +1,6 @@
 package io.capstan.node.host;
 
-import io.capstan.core.time.TimeInterval;
+import io.capstan.kernel.time.TimeInterval;
 import io.capstan.node.replica.MemoryUsage;
 
 /// The metrics of a host, at one moment between two turns. Counters begin at 0 with every start.

@@ -3,7 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.locality.Locality;
-import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.storage.log.LogOptions;
 import java.time.Duration;

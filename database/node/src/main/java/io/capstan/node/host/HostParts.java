@@ -1,6 +1,6 @@
 package io.capstan.node.host;
 
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 
 /// Runs parts in a fixed order, as one part. If one of them stops the node, the rest do not run.

@@ -2,12 +2,12 @@ package io.capstan.node.host;
 
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
-import io.capstan.core.port.Disk;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;

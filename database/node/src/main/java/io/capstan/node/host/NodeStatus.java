@@ -1,15 +1,15 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.overload.OverloadStatus;
 import java.util.List;

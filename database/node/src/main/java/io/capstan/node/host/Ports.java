@@ -1,13 +1,13 @@
 package io.capstan.node.host;
 
-import io.capstan.core.memory.NodeMemory;
-import io.capstan.core.port.Clock;
-import io.capstan.core.port.Disk;
 import io.capstan.core.port.Entropy;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.port.Network;
-import io.capstan.core.port.Readers;
-import io.capstan.core.program.ShardPrograms;
+import io.capstan.kernel.memory.NodeMemory;
+import io.capstan.kernel.port.Clock;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.Readers;
+import io.capstan.kernel.program.ShardPrograms;
 
 /// Everything that differs between a real node and a simulated one.
 public record Ports(

@@ -1,10 +1,10 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ResourcePressure;
-import io.capstan.core.actor.ResourcePressure.Level;
-import io.capstan.core.actor.ResourcePressure.Resource;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.kernel.actor.ResourcePressure.Level;
+import io.capstan.kernel.actor.ResourcePressure.Resource;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.replica.LogWriter;

@@ -1,11 +1,11 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.MessageDispatcher;

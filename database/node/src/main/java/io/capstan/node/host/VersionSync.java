@@ -1,6 +1,6 @@
 package io.capstan.node.host;
 
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.version.ClusterVersionTracker;

@@ -1,10 +1,10 @@
 package io.capstan.node.identity;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.Disk;
 import java.util.Optional;
 
 /// The file that records how a node enters its cluster: its proposal, and the initial cluster once

@@ -1,16 +1,16 @@
 package io.capstan.node.overload;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RetryAfter;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.EnteringRequest;
 import io.capstan.node.dispatch.RequestDispatcher;

@@ -1,7 +1,7 @@
 package io.capstan.node.overload;
 
-import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.id.TableId;
+import io.capstan.kernel.actor.ResourcePressure.Level;
 import io.capstan.node.overload.OverloadStatus.Bottleneck;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;

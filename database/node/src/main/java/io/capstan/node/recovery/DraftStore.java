@@ -2,8 +2,8 @@ package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

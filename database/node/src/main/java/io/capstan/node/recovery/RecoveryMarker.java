@@ -1,11 +1,11 @@
 package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.BytesCodec;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.Disk;
 import io.capstan.node.identity.DualSlotFile;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.capstan.node.recovery;
 
-import io.capstan.core.port.Disk;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.program.ShardPrograms;
 
 /// The data folder of a node that does not run. No host waits for its devices, so the two methods
 /// that make them durable return only when that is done.

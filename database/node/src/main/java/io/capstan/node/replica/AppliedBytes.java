@@ -1,6 +1,6 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 
 /// The bytes that the entries of one turn have read and written. They count in the node's memory
 /// until the store has taken the turn's batch.

@@ -2,7 +2,7 @@ package io.capstan.node.replica;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.StateGenerations;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.log.FetchResult;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

@@ -1,11 +1,11 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Message;
-import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.LogRecord;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.actor.ResourcePressure.Level;
+import io.capstan.kernel.log.LogRecord;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.TicketSequence;

@@ -1,18 +1,18 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.format.ClusterVersion;
-import io.capstan.core.log.EmptyState;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.policy.MemoryOptions;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.EmptyState;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.storage.shard.HeapStore;
 import io.capstan.storage.shard.InstallResult;
 import io.capstan.storage.shard.SnapshotChunkReader;

@@ -1,19 +1,19 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Message;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;

@@ -1,8 +1,5 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -11,8 +8,11 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.router.CopyGate;
 import io.capstan.storage.shard.TransactionStateMachine;

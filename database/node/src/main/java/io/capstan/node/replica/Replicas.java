@@ -1,19 +1,19 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.ShardState;

@@ -1,18 +1,18 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.LogRecord;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.trace.TraceStage;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.trace.TraceStage;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.message.MessageSender;

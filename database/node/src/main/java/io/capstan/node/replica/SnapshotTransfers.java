@@ -1,13 +1,13 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.Message;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.SnapshotChunk;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.storage.shard.InstallResult;
 import io.capstan.storage.shard.RowCache;

@@ -1,12 +1,12 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.actor.ResourcePressure.Level;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.ShardStore;
 import java.util.ArrayDeque;

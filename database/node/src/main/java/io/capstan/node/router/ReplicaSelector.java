@@ -1,6 +1,5 @@
 package io.capstan.node.router;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -13,6 +12,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.List;

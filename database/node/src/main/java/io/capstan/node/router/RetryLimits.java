@@ -1,12 +1,12 @@
 package io.capstan.node.router;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.overload.RetryBudget;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.overload.CircuitBreaker;
-import io.capstan.overload.RetryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

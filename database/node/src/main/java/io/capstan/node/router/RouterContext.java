@@ -1,12 +1,12 @@
 package io.capstan.node.router;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.Liveness;
 import java.util.List;
 
 /// What the router needs from its node. Every call only buffers.

@@ -1,6 +1,5 @@
 package io.capstan.node.router;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.attest.Statement;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
@@ -9,6 +8,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.keys.Attestations;
 import io.capstan.node.keys.Tally;

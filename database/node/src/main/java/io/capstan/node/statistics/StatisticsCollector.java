@@ -1,7 +1,6 @@
 package io.capstan.node.statistics;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.format.ClusterVersion;
@@ -16,8 +15,9 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.core.statistics.NodeStatistics;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.message.MessageSender;

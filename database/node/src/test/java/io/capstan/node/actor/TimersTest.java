@@ -2,11 +2,11 @@ package io.capstan.node.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

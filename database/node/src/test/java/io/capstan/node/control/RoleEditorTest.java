@@ -7,7 +7,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
-import io.capstan.core.roles.RoleEditor;
+import io.capstan.kernel.roles.RoleEditor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

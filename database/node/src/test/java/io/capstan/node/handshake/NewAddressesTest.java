@@ -2,10 +2,10 @@ package io.capstan.node.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.harness.TestNode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

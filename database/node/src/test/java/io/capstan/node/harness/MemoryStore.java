@@ -1,8 +1,8 @@
 package io.capstan.node.harness;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.capstan.node.harness;
 
-import io.capstan.core.port.Disk;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.node.recovery.StoppedFolder;
 
 /// The folder of a node that is down, for a recovery that may crash.

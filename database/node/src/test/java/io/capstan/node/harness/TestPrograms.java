@@ -1,9 +1,9 @@
 package io.capstan.node.harness;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.ProgramRows;
-import io.capstan.core.program.ShardPrograms;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardPrograms;
 
 /// The shard programs that test nodes know.
 public final class TestPrograms {

@@ -2,9 +2,9 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;

@@ -2,7 +2,6 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
@@ -12,7 +11,6 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
@@ -21,6 +19,8 @@ import io.capstan.core.request.Request;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.port.KvBatch;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;

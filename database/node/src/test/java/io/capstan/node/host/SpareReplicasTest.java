@@ -2,7 +2,6 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
@@ -13,6 +12,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;

@@ -1,7 +1,7 @@
 package io.capstan.overload.admission;
 
 import io.capstan.core.id.TableId;
-import io.capstan.overload.QueueDelay;
+import io.capstan.core.overload.QueueDelay;
 import io.capstan.overload.WorkClass;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.capstan.overload.admission;
 
+import io.capstan.core.overload.QueueDelay;
 import io.capstan.core.request.Request;
-import io.capstan.overload.QueueDelay;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

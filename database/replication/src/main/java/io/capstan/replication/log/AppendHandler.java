@@ -1,9 +1,9 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.LogRecord;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.LogRecord;
 import java.util.List;
 
 /// Handles appends at a follower.

@@ -1,6 +1,6 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.Timer;
+import io.capstan.kernel.actor.Timer;
 
 /// Tells when the leader has been silent for too long, and keeps the promise to one that is not.
 ///

@@ -1,10 +1,10 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.request.Command;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.RecoveredState;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;

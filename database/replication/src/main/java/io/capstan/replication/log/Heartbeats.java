@@ -1,7 +1,7 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.kernel.actor.ActorAddress;
 
 /// The leader's heartbeat rounds. If a quorum answers a round, there is no newer leader: this
 /// renews the lease and serves linearizable reads and check-quorum. Each heartbeat carries the

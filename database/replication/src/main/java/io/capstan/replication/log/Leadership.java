@@ -2,11 +2,11 @@ package io.capstan.replication.log;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.log.Entry;
 
 /// The transitions between leader and follower.
 ///

@@ -1,16 +1,16 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.protocol.LeadershipRefusals;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.protocol.LeadershipRefusals;
 import org.jspecify.annotations.Nullable;
 
 /// Transfers leadership to a chosen voter: waits until its log is complete, then tells it to start

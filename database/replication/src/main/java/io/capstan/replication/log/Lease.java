@@ -1,7 +1,7 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 
 /// The heartbeat rounds of a leader, and the lease that it gets from confirmed rounds.
 ///

@@ -1,11 +1,11 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Message;
-import io.capstan.core.actor.Replica;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.protocol.GroupInvariants;
 import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// The limits of the shared parts, and their branches that are easily wrong. A protocol lists those
 /// that its test campaigns must reach.

@@ -1,9 +1,9 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.Message;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.util.List;
 
 /// The messages that the shared parts exchange. `term` is always the sender's.

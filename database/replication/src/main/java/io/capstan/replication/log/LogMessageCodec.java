@@ -1,12 +1,12 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.log.Entry;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.wire.EntryCodec;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.wire.SnapshotChunkCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.wire.EntryCodec;
+import io.capstan.kernel.wire.SnapshotChunkCodec;
 import java.util.ArrayList;
 import java.util.List;
 

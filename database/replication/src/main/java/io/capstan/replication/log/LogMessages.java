@@ -1,9 +1,9 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.util.List;
 
 /// Creates a protocol's own record for each kind of [LogMessage]. A protocol implements the methods

@@ -1,9 +1,9 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.shard.Member;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import org.jspecify.annotations.Nullable;
 
 /// What the leader knows about one other member, and how it sends entries to it.

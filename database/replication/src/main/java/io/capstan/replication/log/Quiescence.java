@@ -1,10 +1,10 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Message;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.VoteResult;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Message;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

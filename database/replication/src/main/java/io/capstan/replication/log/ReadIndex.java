@@ -1,7 +1,7 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.kernel.actor.ActorAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,9 @@
 package io.capstan.replication.log;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.log.Entry;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.ErrorCode;
@@ -18,6 +16,8 @@ import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ConfigurationBody;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.log.Entry;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.log.Entry;
+import io.capstan.kernel.log.Entry;
 import java.util.ArrayDeque;
 
 /// Limits the bytes of the applied entries that a log retains. Thousands of large entries would not

@@ -1,7 +1,7 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.kernel.actor.ReplicaRole;
 
 /// The current role of a replica. Each role holds only the data that it needs.
 ///

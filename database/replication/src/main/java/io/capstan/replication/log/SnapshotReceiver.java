@@ -1,10 +1,10 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;

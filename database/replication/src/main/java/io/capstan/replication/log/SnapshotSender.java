@@ -1,9 +1,9 @@
 package io.capstan.replication.log;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.SnapshotChunk;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.util.function.Consumer;
 
 /// Sends the newest applied state to a member whose next entry is compacted, or that has no state

@@ -1,9 +1,6 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellRows;
-import io.capstan.core.cell.Cells;
-import io.capstan.core.cell.Increments;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.request.Command;
@@ -16,6 +13,9 @@ import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Increments;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

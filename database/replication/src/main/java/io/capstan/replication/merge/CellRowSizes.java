@@ -1,14 +1,14 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellRows;
-import io.capstan.core.cell.Cells;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.Cells;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

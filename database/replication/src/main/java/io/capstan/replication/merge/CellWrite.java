@@ -1,16 +1,16 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.CellRows;
-import io.capstan.core.cell.Cells;
-import io.capstan.core.cell.Increments;
-import io.capstan.core.cell.RowRoom;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Increments;
+import io.capstan.kernel.cell.RowRoom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellRows;
-import io.capstan.core.cell.Cells;
-import io.capstan.core.cell.RecordedWrites;
 import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.RecordedWrites;
 
 /// Recognizes the deletions that travel as values, so that a full disk takes them too: those of
 /// cells, their [RecordedWrites], and those of whole CRDTs.

@@ -1,11 +1,11 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellRows;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.CellRows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

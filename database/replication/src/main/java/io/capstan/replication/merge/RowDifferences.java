@@ -1,10 +1,10 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.log.FetchResult;
 import java.util.ArrayList;
 import java.util.List;
 

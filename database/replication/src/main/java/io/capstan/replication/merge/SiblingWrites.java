@@ -1,10 +1,7 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellRows;
 import io.capstan.core.crdt.Horizon;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -13,6 +10,9 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.shard.Member;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.RowDifferences;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Compare;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Differences;

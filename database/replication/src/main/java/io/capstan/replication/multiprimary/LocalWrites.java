@@ -1,7 +1,6 @@
 package io.capstan.replication.multiprimary;
 
 import io.capstan.core.consistency.ReadPosition;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -13,6 +12,7 @@ import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.LatestWrites;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.MutationHeader;
 import io.capstan.replication.merge.SiblingWrites;
 import io.capstan.replication.merge.WriteChecks;

@@ -1,6 +1,6 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.log.LogRecord;
+import io.capstan.kernel.log.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

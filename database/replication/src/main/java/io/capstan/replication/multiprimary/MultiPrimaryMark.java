@@ -1,6 +1,6 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What the replicas of multi-primary tables must do at least once in a test campaign. The
 /// simulator prints these names.

@@ -1,10 +1,10 @@
 package io.capstan.replication.multiprimary;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Message;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.LatestWrites;
+import io.capstan.kernel.actor.Message;
 import io.capstan.replication.merge.MerkleTree;
 import io.capstan.replication.merge.RowDifferences;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.merge.ReplicaState;
 import io.capstan.replication.merge.SiblingMark;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.replication.merge.DescriptorUpdates;
 import java.util.List;
 import java.util.SortedSet;

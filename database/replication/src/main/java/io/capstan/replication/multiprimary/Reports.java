@@ -1,12 +1,12 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Progress;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Pull;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Report;

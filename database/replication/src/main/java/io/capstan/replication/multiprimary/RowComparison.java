@@ -1,13 +1,13 @@
 package io.capstan.replication.multiprimary;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Timer;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.LatestWrites;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.MerkleTree;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Compare;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Differences;

@@ -1,7 +1,7 @@
 package io.capstan.replication.multiprimary;
 
-import io.capstan.core.actor.Timer;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Timer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.capstan.replication.paxos;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.Entry;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.HardState;
 import java.util.List;
 

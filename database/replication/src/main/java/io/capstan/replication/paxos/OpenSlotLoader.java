@@ -1,9 +1,9 @@
 package io.capstan.replication.paxos;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import java.util.ArrayList;
 import java.util.List;
 

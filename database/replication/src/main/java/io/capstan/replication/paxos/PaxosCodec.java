@@ -1,11 +1,11 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.log.Entry;
 import io.capstan.core.wire.Codec;
-import io.capstan.core.wire.EntryCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.wire.EntryCodec;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogMessageCodec;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.capstan.replication.paxos;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Replica;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.protocol.GroupInvariants;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogState;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What Paxos replicas must do at least once in a test campaign, beside the marks of the shared
 /// parts.

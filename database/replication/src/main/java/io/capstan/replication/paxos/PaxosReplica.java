@@ -1,17 +1,17 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Outbox;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.quorum.Quorum;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Configuration;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.ReplicaContext;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogReplica;

@@ -1,11 +1,11 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.Role;
 import java.util.ArrayList;
 import java.util.List;

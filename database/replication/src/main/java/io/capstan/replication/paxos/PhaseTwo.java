@@ -1,8 +1,8 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.Progress;
 import java.util.List;

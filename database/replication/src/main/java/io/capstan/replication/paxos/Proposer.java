@@ -1,8 +1,8 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Configuration;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.replication.log.Role;
 import io.capstan.replication.log.VoteCounter;
 

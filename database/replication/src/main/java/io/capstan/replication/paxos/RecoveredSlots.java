@@ -2,9 +2,9 @@ package io.capstan.replication.paxos;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.ConfigurationHistory;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.Entry;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ConfigurationBody;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.PartCodecs;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.Chain;
 import io.capstan.replication.pbft.message.Checkpoint;

@@ -1,8 +1,8 @@
 package io.capstan.replication.pbft;
 
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.Chain;
 import io.capstan.replication.pbft.message.Payload.BatchReply;

@@ -1,11 +1,11 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.RecoveredState;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.RecoveredState;
 import io.capstan.replication.pbft.message.Batch;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Replica;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.protocol.GroupInvariants;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.pbft.message.Checkpoint;
 import io.capstan.replication.pbft.message.Payload.Votes;
 import io.capstan.replication.pbft.message.PbftMessage;

@@ -1,6 +1,6 @@
 package io.capstan.replication.pbft;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What PBFT replicas must do at least once in a test campaign.
 enum PbftMark implements CoverageMark {

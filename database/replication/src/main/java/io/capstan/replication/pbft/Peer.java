@@ -1,8 +1,8 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.replication.pbft.message.Chain;
 import io.capstan.replication.pbft.message.Payload.BatchRequest;
 import io.capstan.replication.pbft.message.Payload.History;

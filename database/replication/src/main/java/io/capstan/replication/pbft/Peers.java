@@ -1,10 +1,10 @@
 package io.capstan.replication.pbft;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

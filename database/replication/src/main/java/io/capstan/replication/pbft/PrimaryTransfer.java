@@ -3,10 +3,10 @@ package io.capstan.replication.pbft;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.protocol.LeadershipRefusals;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.protocol.LeadershipRefusals;
 import io.capstan.replication.pbft.message.Checkpoint;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.CommandResult;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.actor.CommandResult;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

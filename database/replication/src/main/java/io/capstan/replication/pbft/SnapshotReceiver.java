@@ -2,8 +2,8 @@ package io.capstan.replication.pbft;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.keys.Lie;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.pbft.message.Payload.SnapshotMissed;
 import io.capstan.replication.pbft.message.Payload.SnapshotReply;
 import io.capstan.replication.pbft.message.Payload.SnapshotRequest;

@@ -1,9 +1,9 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.SnapshotChunk;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.pbft.message.Checkpoint;
 import io.capstan.replication.pbft.message.Payload.SnapshotMissed;
 import io.capstan.replication.pbft.message.Payload.SnapshotReply;

@@ -1,6 +1,6 @@
 package io.capstan.replication.pbft;
 
-import io.capstan.core.actor.ResourcePressure;
+import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.replication.pbft.message.Payload.Suspect;
 import org.jspecify.annotations.Nullable;
 

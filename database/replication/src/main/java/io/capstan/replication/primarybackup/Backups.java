@@ -1,7 +1,7 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.Progress;
 import java.util.SortedMap;

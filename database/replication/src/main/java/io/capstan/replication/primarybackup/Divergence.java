@@ -1,8 +1,8 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 

@@ -1,9 +1,9 @@
 package io.capstan.replication.primarybackup;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Replica;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.protocol.GroupInvariants;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.log.EntryLog;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogGroupInvariants;

@@ -1,6 +1,6 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What primary-backup replicas must do at least once in a test campaign.
 enum PrimaryBackupMark implements CoverageMark {

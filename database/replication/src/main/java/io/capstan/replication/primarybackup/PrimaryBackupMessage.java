@@ -1,10 +1,10 @@
 package io.capstan.replication.primarybackup;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Message;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.LogMessage;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogMessages;
 import java.util.List;

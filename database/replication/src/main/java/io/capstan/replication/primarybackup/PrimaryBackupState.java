@@ -1,12 +1,12 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.log.LogState;
 import java.util.SortedMap;
 import java.util.SortedSet;

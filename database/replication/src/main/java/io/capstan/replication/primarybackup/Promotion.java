@@ -1,9 +1,9 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.log.EntryLog;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,12 +1,12 @@
 package io.capstan.replication.primarybackup;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.log.Leader;
 import java.util.SortedSet;
 import java.util.TreeSet;

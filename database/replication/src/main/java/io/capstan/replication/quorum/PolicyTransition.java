@@ -1,10 +1,10 @@
 package io.capstan.replication.quorum;
 
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Request;
+import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.replication.quorum.repair.MerkleSync;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.capstan.replication.quorum;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Replica;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.time.WriterIncarnation;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.quorum.membership.DepartedReplicas;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.MutationLog;

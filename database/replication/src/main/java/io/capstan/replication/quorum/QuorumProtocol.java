@@ -1,15 +1,15 @@
 package io.capstan.replication.quorum;
 
-import io.capstan.core.actor.Replica;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.policy.QuorumRules;
-import io.capstan.core.protocol.GroupInvariants;
-import io.capstan.core.protocol.ReplicaContext;
-import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.GroupInvariants;
+import io.capstan.kernel.protocol.ReplicaContext;
+import io.capstan.kernel.protocol.ReplicationProtocol;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.replication.quorum.handoff.SpareReplica;
 import io.capstan.replication.quorum.message.QuorumCodec;
 import io.capstan.replication.quorum.message.QuorumMessage;

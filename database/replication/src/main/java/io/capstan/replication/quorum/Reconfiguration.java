@@ -1,13 +1,13 @@
 package io.capstan.replication.quorum;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.request.Command;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.DotSet;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.replication.merge.DescriptorUpdates;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
 import io.capstan.replication.quorum.membership.DepartedReplicas;

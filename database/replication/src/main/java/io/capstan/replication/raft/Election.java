@@ -1,10 +1,10 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.Member;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.replication.log.ElectionTimer;
 import io.capstan.replication.log.LogState;
 import io.capstan.replication.log.Role;

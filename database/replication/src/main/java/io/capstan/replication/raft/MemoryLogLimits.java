@@ -1,9 +1,9 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.log.Entry;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.request.Command;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.EntryLog;
 import io.capstan.replication.log.Leader;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What the replicas of memory tables must do at least once in a campaign.
 public enum MemoryMark implements CoverageMark {

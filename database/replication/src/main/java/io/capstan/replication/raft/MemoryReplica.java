@@ -1,18 +1,18 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Request;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ActorStatus;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Role;

@@ -1,16 +1,16 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Message;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.MemoryOptions;
-import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.log.HardState;
 import io.capstan.replication.log.LogState;
 

@@ -1,6 +1,6 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.replication.log.LogMark;
 import java.util.List;
 import java.util.stream.Stream;

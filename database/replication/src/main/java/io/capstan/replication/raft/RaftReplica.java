@@ -1,9 +1,9 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogReplica;
 import io.capstan.replication.log.LogState;

@@ -1,6 +1,6 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.Progress;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.EmptyState;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.core.quorum.Quorum;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.log.EmptyState;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.ConfigurationHistory;
 import io.capstan.replication.log.Role;
 import io.capstan.replication.log.VoteCounter;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.ConfigurationHistory;
 import java.util.ArrayList;
 import java.util.List;

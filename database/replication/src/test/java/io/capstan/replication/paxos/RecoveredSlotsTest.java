@@ -3,8 +3,8 @@ package io.capstan.replication.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.Entry;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,16 +1,16 @@
 package io.capstan.replication.quorum;
 
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import java.time.Duration;
 

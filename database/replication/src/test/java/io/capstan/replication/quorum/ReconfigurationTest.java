@@ -3,7 +3,6 @@ package io.capstan.replication.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Configuration;
@@ -11,6 +10,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.merge.MerkleTree;
 import io.capstan.replication.quorum.membership.DepartedReplicas;
 import io.capstan.replication.quorum.message.QuorumMessage;

@@ -3,11 +3,11 @@ package io.capstan.replication.raft;
 import static io.capstan.replication.raft.TestGroup.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ReplicaRole;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.LogRecord;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ReplicaRole;
+import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.kernel.log.LogRecord;
 import io.capstan.replication.log.Role;
 import java.time.Duration;
 import java.util.List;

@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange.AddLearner;
 import io.capstan.core.request.AdminOperation.MemberChange.AddVoter;
 import io.capstan.core.request.AdminOperation.MemberChange.Remove;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.ConfigurationHistory;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.Progress;

@@ -2,11 +2,11 @@ package io.capstan.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation.MemberChange.AddLearner;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

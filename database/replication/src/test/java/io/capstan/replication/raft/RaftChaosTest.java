@@ -2,18 +2,18 @@ package io.capstan.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -287,7 +287,9 @@ final class RaftChaosTest {
             EnumSet<RaftMark> marks = EnumSet.noneOf(RaftMark.class);
             for (TestMember member : group.members.values())
                 for (var fact : member.facts)
-                    if (fact instanceof io.capstan.core.actor.ActorEvent.MarkReached(RaftMark mark))
+                    if (fact
+                            instanceof
+                            io.capstan.kernel.actor.ActorEvent.MarkReached(RaftMark mark))
                         marks.add(mark);
             return marks;
         }

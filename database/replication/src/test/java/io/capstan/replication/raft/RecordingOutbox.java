@@ -1,13 +1,6 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
@@ -16,6 +9,13 @@ import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,8 +10,6 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Keyring;
 import io.capstan.core.locality.Localities;
-import io.capstan.core.program.ShardPrograms;
-import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange.Remove;
@@ -22,6 +20,8 @@ import io.capstan.core.shard.ShardChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.kernel.program.ShardPrograms;
+import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.log.LogState;
 import org.junit.jupiter.api.Test;
 

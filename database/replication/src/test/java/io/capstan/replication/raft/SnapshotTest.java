@@ -4,8 +4,8 @@ import static io.capstan.replication.raft.TestGroup.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

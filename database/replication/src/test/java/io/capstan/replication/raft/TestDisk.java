@@ -2,12 +2,12 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.DotSet;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.log.SnapshotChunk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

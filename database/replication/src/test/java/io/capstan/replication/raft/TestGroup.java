@@ -1,7 +1,6 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
@@ -10,8 +9,6 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -27,6 +24,9 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogGroupInvariants;
 import java.time.Duration;

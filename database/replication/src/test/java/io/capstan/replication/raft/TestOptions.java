@@ -1,6 +1,6 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package io.capstan.storage.log;
 
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.port.Disk;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

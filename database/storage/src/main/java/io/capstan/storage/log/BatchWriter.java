@@ -2,8 +2,8 @@ package io.capstan.storage.log;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.Disk;
 import java.util.SortedMap;
 
 /// Adds records to the batch of the current turn and writes the batch to the newest segment, or to

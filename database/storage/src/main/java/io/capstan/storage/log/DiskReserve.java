@@ -1,8 +1,8 @@
 package io.capstan.storage.log;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.Disk;
 import java.nio.ByteBuffer;
 
 /// Reserves disk space with a file. The space is released when the disk is full, so that votes,

@@ -1,7 +1,7 @@
 package io.capstan.storage.log;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
+import io.capstan.kernel.log.Entry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

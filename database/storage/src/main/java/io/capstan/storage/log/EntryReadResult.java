@@ -1,6 +1,6 @@
 package io.capstan.storage.log;
 
-import io.capstan.core.log.Entry;
+import io.capstan.kernel.log.Entry;
 import java.util.List;
 
 /// The result of reading a replica's entries.

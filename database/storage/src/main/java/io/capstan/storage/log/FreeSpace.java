@@ -1,7 +1,7 @@
 package io.capstan.storage.log;
 
-import io.capstan.core.actor.ResourcePressure.Level;
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.actor.ResourcePressure.Level;
+import io.capstan.kernel.port.Disk;
 
 /// Watches the free space of the disk that the log shares with the store. Writes are refused while
 /// there is still enough space to delete: a deletion is logged like any write, and its space

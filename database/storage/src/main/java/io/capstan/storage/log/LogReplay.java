@@ -1,6 +1,6 @@
 package io.capstan.storage.log;
 
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

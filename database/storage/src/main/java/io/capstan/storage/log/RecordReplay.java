@@ -1,10 +1,10 @@
 package io.capstan.storage.log;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.Entry;
-import io.capstan.core.wire.EntryCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.wire.EntryCodec;
 import java.util.SortedMap;
 
 /// Applies recovered records to the replicas' logs. A record that does not fit the known state

@@ -1,10 +1,10 @@
 package io.capstan.storage.log;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.RecoveredState.TermStart;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.RecoveredState.TermStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.capstan.storage.log;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.capstan.storage.log;
 
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 

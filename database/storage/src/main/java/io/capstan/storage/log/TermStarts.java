@@ -1,6 +1,6 @@
 package io.capstan.storage.log;
 
-import io.capstan.core.log.RecoveredState.TermStart;
+import io.capstan.kernel.log.RecoveredState.TermStart;
 import java.util.ArrayList;
 import java.util.List;
 

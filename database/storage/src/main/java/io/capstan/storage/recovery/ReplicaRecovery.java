@@ -2,10 +2,10 @@ package io.capstan.storage.recovery;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.log.SnapshotChunk;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.storage.log.EntryReadResult;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;

@@ -1,10 +1,10 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.Optional;
 
 /// A split or a merge that is applied and waits for its batch. It is the shard's only entry in that

@@ -1,15 +1,15 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.CellRows;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

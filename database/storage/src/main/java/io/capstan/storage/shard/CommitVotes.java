@@ -1,12 +1,12 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.wire.CommitVoteCodecs;
 import io.capstan.core.wire.TransactionCodecs;
 import io.capstan.core.wire.WireReader;
+import io.capstan.kernel.port.KvBatch;
 import java.util.Optional;
 import java.util.TreeMap;
 

@@ -1,7 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
+import io.capstan.kernel.program.Deadline;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

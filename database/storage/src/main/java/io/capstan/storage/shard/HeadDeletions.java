@@ -1,9 +1,9 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.CellRows;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.CellRows;
 import java.util.function.UnaryOperator;
 
 /// Applies to rows of cells the range deletions of their partitions' heads. It keeps the last head,

@@ -2,9 +2,9 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.KvStore;
 import java.util.Optional;
 
 /// The progress of a snapshot installation. It is written together with each chunk's rows, so it

@@ -1,12 +1,12 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.SeenRows;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellRows;
 import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.crdt.CrdtRows;
 import io.capstan.core.request.ErrorCode;
@@ -19,6 +18,7 @@ import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.cell.CellRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -50,7 +50,7 @@ public final class MergedChanges {
 
     /// What the replica knows beside its rows.
     ///
-    /// - `completeUntil`: as [io.capstan.core.actor.Replica#completeUntil].
+    /// - `completeUntil`: as [io.capstan.kernel.actor.Replica#completeUntil].
     /// - `keptSince`: no replica has removed a deletion that was coordinated after this time.
     public record Knowledge(
             HybridTime now, Optional<HybridTime> completeUntil, HybridTime keptSince) {}

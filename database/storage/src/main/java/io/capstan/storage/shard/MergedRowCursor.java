@@ -1,9 +1,9 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.port.KvStore;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.protocol.RowView;
-import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.protocol.RowView;
+import io.capstan.kernel.protocol.RowVisitor;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellRows;
 import io.capstan.core.crdt.ArchiveRows;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -23,6 +19,10 @@ import io.capstan.core.wire.DotSetCodec;
 import io.capstan.core.wire.VersionedRowCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

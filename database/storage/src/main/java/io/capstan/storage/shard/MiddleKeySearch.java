@@ -1,7 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvStore;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Optional;

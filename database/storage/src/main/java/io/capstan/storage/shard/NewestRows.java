@@ -1,10 +1,10 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.RowSource;
-import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.program.RowSource;
+import io.capstan.kernel.protocol.RowVisitor;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.SnapshotChunk;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

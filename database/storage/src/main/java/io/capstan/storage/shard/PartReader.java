@@ -1,9 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.port.Readers;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -14,6 +11,9 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.Readers;
+import io.capstan.kernel.port.RowProgramRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

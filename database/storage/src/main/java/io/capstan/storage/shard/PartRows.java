@@ -1,13 +1,13 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.RowProgramRunner;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.protocol.RowView;
-import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.protocol.RowView;
+import io.capstan.kernel.protocol.RowVisitor;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.capstan.storage.shard;
 
-import io.capstan.core.port.KvStore;
-import io.capstan.core.port.Readers;
-import io.capstan.core.port.RowProgramRunner;
-import io.capstan.core.program.ProgramRun;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.Readers;
+import io.capstan.kernel.port.RowProgramRunner;
+import io.capstan.kernel.program.ProgramRun;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

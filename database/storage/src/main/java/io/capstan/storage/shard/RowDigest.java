@@ -1,11 +1,11 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.protocol.RowView;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.kernel.protocol.RowView;
 
 /// Computes one page of a digest over the keys, values and versions of the rows in a view, in the
 /// order of their routing keys.

@@ -1,9 +1,9 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

@@ -1,8 +1,8 @@
 package io.capstan.storage.shard;
 
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvBatch;
 import java.util.List;
 
 /// Garbage collection of one shard, in bounded steps. It removes whatever no reader can see any

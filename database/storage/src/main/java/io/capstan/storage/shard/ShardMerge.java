@@ -1,9 +1,9 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.storage.shard.StateLayout.InheritedOutcomes;
 import java.util.ArrayList;
 import java.util.List;

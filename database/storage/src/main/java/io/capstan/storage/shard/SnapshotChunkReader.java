@@ -1,9 +1,9 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.SnapshotChunk;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

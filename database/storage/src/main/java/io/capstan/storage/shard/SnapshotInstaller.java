@@ -3,11 +3,11 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.log.SnapshotChunk;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

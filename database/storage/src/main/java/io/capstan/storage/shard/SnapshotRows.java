@@ -1,11 +1,11 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.program.RowSource;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.program.RowSource;
 import java.util.Optional;
 import java.util.function.Predicate;
 

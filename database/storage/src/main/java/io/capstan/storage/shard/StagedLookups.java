@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -19,6 +18,7 @@ import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.NumberRanges;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

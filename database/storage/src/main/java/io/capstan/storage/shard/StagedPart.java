@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
@@ -12,6 +11,7 @@ import io.capstan.core.wire.StagingCodecs;
 import io.capstan.core.wire.TransactionCodecs;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.KvStore;
 import java.util.List;
 
 /// What a shard keeps in memory about the rows that one attempt has staged. Its size does not

@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
@@ -14,6 +13,7 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.kernel.port.KvBatch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Row;
@@ -12,6 +11,7 @@ import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.wire.MutationCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.KvStore;
 
 /// The keys of the store under which one transaction has staged its rows. After the section come
 /// the transaction, a letter, and then the same as in the key of a version, with the number of the

@@ -1,8 +1,8 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

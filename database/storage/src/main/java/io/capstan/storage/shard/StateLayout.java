@@ -2,11 +2,11 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,9 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 
 /// Gives the stored state of a stopped replica to a new one, as if that had installed it as a
 /// snapshot. The new replica's log then begins after `index`, in a later term.

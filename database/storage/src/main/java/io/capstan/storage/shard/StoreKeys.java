@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 /// | `s` | 0 | generation and section, user's space | empty: a claim ([SectionClaims]) |
 /// | `a` | n | | applied: index, term, stamp, history |
 /// | `d` | n | | descriptor |
-/// | `e` | n | | in memory tables: the fence of the state's [io.capstan.core.log.EmptyState] |
+/// | `e` | n | | in memory tables: the fence of the state's [io.capstan.kernel.log.EmptyState] |
 /// | `f` | n | | the epoch in which the shard was frozen for a merge |
 /// | `l` | n | | where `v`, `t` and `g` lie after a split or merge ([StateLayout]) |
 /// | `r` | n | client | dedup record |

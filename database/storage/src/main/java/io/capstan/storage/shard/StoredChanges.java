@@ -1,14 +1,14 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.protocol.RowVisitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.KvStore;
 
 /// A shard's descriptor as a row of its state.
 final class StoredDescriptor {

@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -11,6 +10,7 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.kernel.protocol.RowVisitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

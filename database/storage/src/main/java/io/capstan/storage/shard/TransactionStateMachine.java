@@ -1,7 +1,6 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.format.ClusterVersion;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -15,6 +14,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.kernel.port.KvBatch;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;

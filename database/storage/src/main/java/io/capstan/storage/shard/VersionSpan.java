@@ -1,8 +1,8 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.port.KvStore;
 
 /// The versions of the rows with routing keys in `range`, within a `section` of the store. Other
 /// shards may keep their rows in the same section, outside the range.

@@ -2,12 +2,12 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.log.FetchResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

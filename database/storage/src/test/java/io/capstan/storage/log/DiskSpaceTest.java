@@ -3,8 +3,8 @@ package io.capstan.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ResourcePressure.Level;
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.actor.ResourcePressure.Level;
+import io.capstan.kernel.port.Disk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.zip.DeflaterOutputStream;

@@ -1,7 +1,7 @@
 package io.capstan.storage.log;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

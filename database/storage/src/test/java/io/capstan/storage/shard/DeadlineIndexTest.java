@@ -3,7 +3,7 @@ package io.capstan.storage.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
+import io.capstan.kernel.program.Deadline;
 import org.junit.jupiter.api.Test;
 
 final class DeadlineIndexTest {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

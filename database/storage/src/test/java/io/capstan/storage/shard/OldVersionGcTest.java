@@ -3,10 +3,10 @@ package io.capstan.storage.shard;
 import static io.capstan.storage.shard.ShardFixtures.tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.port.KvBatch;
 import org.junit.jupiter.api.Test;
 
 class OldVersionGcTest {

@@ -3,8 +3,6 @@ package io.capstan.storage.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Expiry;
@@ -16,6 +14,8 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.RowProgramRunner;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,7 +8,6 @@ import static io.capstan.storage.shard.ShardFixtures.tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -16,6 +15,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.port.KvBatch;
 import org.junit.jupiter.api.Test;
 
 /// Checks that digests are equal if the visible rows are equal, whatever else the store contains.

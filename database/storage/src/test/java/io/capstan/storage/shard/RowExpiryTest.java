@@ -4,7 +4,6 @@ import static io.capstan.core.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Expiry;
@@ -17,6 +16,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.KvBatch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,6 @@ import static io.capstan.storage.shard.ShardFixtures.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
@@ -18,6 +17,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.port.KvBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -8,14 +8,14 @@ import static io.capstan.storage.shard.ShardFixtures.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.SnapshotChunk;
-import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.port.KvBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,6 @@ import static io.capstan.storage.shard.ShardFixtures.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPoll;
@@ -29,6 +27,8 @@ import io.capstan.core.transaction.NumberRanges;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

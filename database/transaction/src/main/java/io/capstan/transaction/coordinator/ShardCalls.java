@@ -1,9 +1,6 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Outbox;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
@@ -22,12 +19,15 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.time.CurrentTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

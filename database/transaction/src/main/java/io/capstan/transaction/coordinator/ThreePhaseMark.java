@@ -1,6 +1,6 @@
 package io.capstan.transaction.coordinator;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What a long campaign of three-phase commits must have done at least once.
 public enum ThreePhaseMark implements CoverageMark {

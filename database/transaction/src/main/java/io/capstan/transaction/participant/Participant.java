@@ -1,7 +1,6 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.CommandResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
@@ -14,7 +13,6 @@ import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.time.TimeInterval;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.transaction.LockRequest;
@@ -22,6 +20,8 @@ import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.kernel.actor.CommandResult;
+import io.capstan.kernel.time.TimeInterval;
 import io.capstan.storage.shard.CommitVotes;
 import io.capstan.storage.shard.TransactionStateMachine;
 import java.util.ArrayList;

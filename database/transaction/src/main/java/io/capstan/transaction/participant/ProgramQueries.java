@@ -1,13 +1,13 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.program.ProgramRun;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.program.ProgramRun;
 import io.capstan.storage.shard.ProgramJob;
 import io.capstan.storage.shard.ShardStore;
 import java.util.ArrayList;

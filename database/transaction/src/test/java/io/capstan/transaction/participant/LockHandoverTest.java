@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionQuery;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.time.TimeInterval;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.kernel.time.CurrentTime;
+import io.capstan.kernel.time.TimeInterval;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;

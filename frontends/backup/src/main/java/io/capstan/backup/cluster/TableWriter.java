@@ -6,8 +6,6 @@ import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cells;
-import io.capstan.core.cell.RowRoom;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.crdt.CrdtUpdate;
@@ -17,6 +15,8 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.RowRoom;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package io.capstan.cql.catalog;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.cql.ddl.SchemaChange;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.type.Numbers;
+import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import java.util.Iterator;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.capstan.cql.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -15,6 +14,7 @@ import io.capstan.core.request.Result;
 import io.capstan.cql.schema.Keyspace;
 import io.capstan.cql.schema.KeyspaceCodec;
 import io.capstan.cql.schema.Schema;
+import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.capstan.cql.catalog;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.RestoreMark;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.cql.ddl.SchemaChange;
@@ -12,6 +11,7 @@ import io.capstan.cql.schema.Schema;
 import io.capstan.cql.schema.Table;
 import io.capstan.cql.store.RowStore;
 import io.capstan.cql.store.StoreOutcome;
+import io.capstan.kernel.cell.RestoreMark;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.ClusterNode;
 import java.time.Duration;

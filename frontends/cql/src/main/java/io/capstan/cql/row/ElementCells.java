@@ -1,7 +1,6 @@
 package io.capstan.cql.row;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.type.CqlType;
@@ -9,6 +8,7 @@ import io.capstan.cql.type.Elements;
 import io.capstan.cql.type.Numbers;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.type.Scalar;
+import io.capstan.kernel.cell.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,8 +1,6 @@
 package io.capstan.cql.row;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.Cells;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Keys;
 import io.capstan.cql.schema.Table;
@@ -10,6 +8,8 @@ import io.capstan.cql.store.LiveRow;
 import io.capstan.cql.store.RowQuery;
 import io.capstan.cql.term.Scope;
 import io.capstan.cql.type.Scalar;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.capstan.cql.session;
 
 import static io.capstan.cql.error.CqlException.invalid;
 
-import io.capstan.core.memory.MemoryAccount;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.term.Scope;
+import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
 

@@ -4,7 +4,6 @@ import static io.capstan.cql.error.CqlException.check;
 import static io.capstan.cql.error.CqlException.invalid;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
 import io.capstan.cql.row.ElementCells;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Table;
@@ -18,6 +17,7 @@ import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
 import io.capstan.cql.type.OrderedBytes;
 import io.capstan.cql.type.Scalar;
+import io.capstan.kernel.cell.Cell;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;

@@ -1,13 +1,13 @@
 package io.capstan.cql.statement;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.Cells;
 import io.capstan.cql.row.ElementCells;
 import io.capstan.cql.row.RowValues;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.term.Scope;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.capstan.cql.statement;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
 import io.capstan.cql.row.RowValues;
 import io.capstan.cql.store.PartitionUpdate;
 import io.capstan.cql.store.Slice;
 import io.capstan.cql.term.Scope;
+import io.capstan.kernel.cell.Cell;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.cell.Cells;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
+import io.capstan.kernel.cell.Cells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

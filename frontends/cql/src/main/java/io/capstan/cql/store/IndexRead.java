@@ -2,14 +2,14 @@ package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.Cells;
-import io.capstan.core.memory.MemoryAccount;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.memory.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.Cells;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.cell.CellKeys;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.kernel.cell.CellKeys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
+import io.capstan.kernel.cell.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

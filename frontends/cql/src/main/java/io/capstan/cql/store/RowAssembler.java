@@ -1,10 +1,10 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.Cells;
 import io.capstan.core.request.Row;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.Cells;
 
 /// Turns stored rows, which come head first, into live ones for a [RowVisitor]. It applies the
 /// deletions of the head, because the head and a row may have come from different replicas.

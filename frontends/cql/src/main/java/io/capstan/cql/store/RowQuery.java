@@ -1,8 +1,8 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.CellKeys;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.cell.CellKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

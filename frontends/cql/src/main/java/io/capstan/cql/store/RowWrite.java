@@ -1,16 +1,16 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.Cells;
-import io.capstan.core.cell.Increments;
-import io.capstan.core.cell.RecordedWrites;
-import io.capstan.core.cell.RowRoom;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Increments;
+import io.capstan.kernel.cell.RecordedWrites;
+import io.capstan.kernel.cell.RowRoom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

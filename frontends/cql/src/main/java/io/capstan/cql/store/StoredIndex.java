@@ -1,7 +1,7 @@
 package io.capstan.cql.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
+import io.capstan.kernel.cell.Cell;
 import org.jspecify.annotations.Nullable;
 
 /// A secondary index; `name` is that of its table in the cluster.

@@ -3,8 +3,6 @@ package io.capstan.cql.system;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.Cells;
 import io.capstan.cql.row.ElementCells;
 import io.capstan.cql.schema.Column;
 import io.capstan.cql.schema.Keys;
@@ -14,6 +12,8 @@ import io.capstan.cql.type.CqlType;
 import io.capstan.cql.type.Elements;
 import io.capstan.cql.type.Scalar;
 import io.capstan.cql.type.ScalarText;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.Cells;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.capstan.cql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.core.memory.NodeMemory;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sim.gateway.GatewayCluster;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,9 +2,9 @@ package io.capstan.cql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.cql.CqlGateway;
 import io.capstan.cql.protocol.Frame;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.fault.FaultKind;

@@ -2,13 +2,13 @@ package io.capstan.cql.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.locality.Locality;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.cql.CqlGateway;
 import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.error.ErrorKind;
 import io.capstan.cql.protocol.Frame;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.cluster.GatewayKind;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.TcpClient;

@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.cell.Cell;
-import io.capstan.core.cell.CellKeys;
-import io.capstan.core.cell.Cells;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.cell.Cell;
+import io.capstan.kernel.cell.CellKeys;
+import io.capstan.kernel.cell.Cells;
 import io.capstan.serving.GatewayNode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,10 +5,10 @@ import static io.capstan.cql.store.Stores.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.request.Command;
+import io.capstan.kernel.cell.Cell;
 import io.capstan.sim.fault.FaultKind;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.capstan.client.ClientRequest;
 import io.capstan.core.Bytes;
-import io.capstan.core.cell.Cell;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.DeclaredReplicas;
@@ -13,6 +12,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.cell.Cell;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.GatewayKind;

@@ -1,6 +1,6 @@
 package io.capstan.dynamo.program;
 
-import io.capstan.core.program.ShardPrograms;
+import io.capstan.kernel.program.ShardPrograms;
 
 /// The kinds of the gateway's programs. They are stored in logs, and never reused.
 public final class DynamoPrograms {

@@ -1,13 +1,13 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireReader;
 import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.Value;
+import io.capstan.kernel.program.Deadline;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;

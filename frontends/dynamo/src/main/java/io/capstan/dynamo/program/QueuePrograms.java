@@ -1,13 +1,13 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ValueCodec;
+import io.capstan.kernel.program.Partitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,9 +1,6 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.ProgramRows;
-import io.capstan.core.program.ShardProgram;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -13,6 +10,9 @@ import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.Slots;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ValueCodec;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardProgram;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireReader;
@@ -11,6 +9,8 @@ import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.WriteRules;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.List;
 
 /// Gives a slot the rules of its table, and makes its existing items follow new ones.

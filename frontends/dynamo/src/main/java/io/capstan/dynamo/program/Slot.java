@@ -1,8 +1,6 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.HistoryEpoch;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -12,6 +10,8 @@ import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueCodec;
+import io.capstan.kernel.program.HistoryEpoch;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

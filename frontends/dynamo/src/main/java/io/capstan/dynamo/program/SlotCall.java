@@ -1,13 +1,13 @@
 package io.capstan.dynamo.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.ShardProgram;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ValueCodec;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ShardProgram;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;

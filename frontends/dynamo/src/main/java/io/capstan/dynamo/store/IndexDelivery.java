@@ -2,9 +2,9 @@ package io.capstan.dynamo.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
-import io.capstan.core.program.Partitions;
 import io.capstan.dynamo.program.QueuePrograms;
 import io.capstan.dynamo.table.WriteRules;
+import io.capstan.kernel.program.Partitions;
 import io.capstan.serving.GatewayNode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.capstan.dynamo.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.memory.MemoryAccount;
-import io.capstan.core.memory.NodeMemory;
 import io.capstan.core.request.Outcome;
 import io.capstan.dynamo.program.StreamRecord;
 import io.capstan.dynamo.program.WriteResult;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.Value;
+import io.capstan.kernel.memory.MemoryAccount;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.json.library.JsonText;
 import java.util.Collection;

@@ -2,8 +2,6 @@ package io.capstan.dynamo.store;
 
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.RangePrograms;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -16,6 +14,8 @@ import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.table.TableDefinition.State;
 import io.capstan.dynamo.value.ErrorType;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.RangePrograms;
 import io.capstan.serving.GatewayNode;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.capstan.dynamo.table;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Partitions;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.kernel.program.Partitions;
 
 /// The ninth byte of a row's key, after its slot. `digest` is the first 16 bytes of the SHA-256 of
 /// a partition key.

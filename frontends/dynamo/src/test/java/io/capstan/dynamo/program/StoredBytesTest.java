@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.RowsInMemory;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.dynamo.expression.ConditionParser;
 import io.capstan.dynamo.expression.ItemCondition;
 import io.capstan.dynamo.expression.Operand;
@@ -24,6 +22,8 @@ import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.Value;
 import io.capstan.dynamo.value.ValueJson;
 import io.capstan.dynamo.value.ValueType;
+import io.capstan.kernel.program.RowsInMemory;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.serving.json.Json;
 import io.capstan.serving.json.library.JsonText;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.capstan.etcd.call;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.memory.MemoryAccount;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.message.StatusException;
+import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.GatewayNode.Ending;
 import io.capstan.serving.access.Users;

@@ -2,13 +2,13 @@ package io.capstan.etcd.call;
 
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
-import io.capstan.core.program.HistoryEpoch;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.etcd.keyspace.RowKeys;
+import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.serving.GatewayNode;
 import java.util.List;
 import java.util.function.Consumer;

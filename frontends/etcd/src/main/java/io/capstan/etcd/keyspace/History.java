@@ -1,10 +1,10 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,10 +1,10 @@
 package io.capstan.etcd.keyspace;
 
-import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Migration;
+import io.capstan.kernel.program.ProgramRows;
 
 /// One step of a migration. The first one claims a keyspace that no client has written, and removes
 /// what an abandoned migration has left there. Clients cannot write until the last one.

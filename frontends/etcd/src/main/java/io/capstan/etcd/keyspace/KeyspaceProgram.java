@@ -1,9 +1,6 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ProgramRows;
-import io.capstan.core.program.ShardProgram;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.etcd.keyspace.Answer.Kind;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
@@ -12,6 +9,9 @@ import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.etcd.message.StatusException;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardProgram;
+import io.capstan.kernel.program.ShardPrograms;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

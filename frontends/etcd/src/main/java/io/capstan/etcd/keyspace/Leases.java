@@ -1,12 +1,12 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Protobuf;
+import io.capstan.kernel.program.Deadline;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
@@ -19,6 +18,7 @@ import io.capstan.etcd.message.Kv.RequestOp;
 import io.capstan.etcd.message.Kv.ResponseOp;
 import io.capstan.etcd.message.Kv.TxnRequest;
 import io.capstan.etcd.message.Kv.TxnResponse;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.KeyValue;
@@ -9,6 +8,7 @@ import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;

@@ -1,10 +1,10 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.etcd.message.Keys;
+import io.capstan.kernel.program.Deadline;
 
 /// The keys of the keyspace's rows. All lie in one partition, which no split divides.
 ///

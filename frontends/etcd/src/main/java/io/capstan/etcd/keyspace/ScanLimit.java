@@ -1,6 +1,6 @@
 package io.capstan.etcd.keyspace;
 
-import io.capstan.core.program.ProgramRows;
+import io.capstan.kernel.program.ProgramRows;
 
 /// How many rows and bytes a run may examine before a scan ends early. Deleted keys count, since
 /// they stay until a compaction.

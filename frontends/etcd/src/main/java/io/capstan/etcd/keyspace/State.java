@@ -1,13 +1,13 @@
 package io.capstan.etcd.keyspace;
 
-import io.capstan.core.program.HistoryEpoch;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.core.request.Row;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Protobuf;
+import io.capstan.kernel.program.HistoryEpoch;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,6 @@
 package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
-import io.capstan.core.program.ProgramRows;
 import io.capstan.etcd.keyspace.Answer.Kind;
 import io.capstan.etcd.keyspace.State.OpenDeletion;
 import io.capstan.etcd.message.Cluster;
@@ -14,6 +12,8 @@ import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Migration;
 import io.capstan.etcd.message.Protobuf;
+import io.capstan.kernel.program.Deadline;
+import io.capstan.kernel.program.ProgramRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,13 +1,13 @@
 package io.capstan.etcd.watch;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.memory.MemoryAccount;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.keyspace.Step;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.watch.Watcher.Phase;
+import io.capstan.kernel.memory.MemoryAccount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

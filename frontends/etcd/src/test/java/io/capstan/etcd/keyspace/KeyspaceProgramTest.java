@@ -3,8 +3,6 @@ package io.capstan.etcd.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.RowsInMemory;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
@@ -17,6 +15,8 @@ import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Migration;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Watch;
+import io.capstan.kernel.program.RowsInMemory;
+import io.capstan.kernel.program.ShardPrograms;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

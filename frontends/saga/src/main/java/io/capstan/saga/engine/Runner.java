@@ -3,7 +3,7 @@ package io.capstan.saga.engine;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.client.saga.SagaState;
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.saga.engine.port.SagaPorts;
 import io.capstan.saga.engine.rules.Progress;
 import io.capstan.saga.engine.rules.Takeover;

@@ -1,7 +1,7 @@
 package io.capstan.saga.engine;
 
 import io.capstan.client.net.CapstanException;
-import io.capstan.core.memory.MemoryAccount;
+import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.saga.engine.rules.Attempt;
 import io.capstan.saga.engine.rules.AttemptOutcome;
 import io.capstan.saga.engine.rules.Progress;

@@ -64,7 +64,7 @@ public interface Cluster {
             Consumer<Outcome> failed);
 
     /// The options of a table for a gateway's own rows. No key of it may look like a
-    /// [io.capstan.core.program.Deadline]'s.
+    /// [io.capstan.kernel.program.Deadline]'s.
     static SortedMap<String, String> ownTableOptions(int shards) {
         SortedMap<String, String> options = new TreeMap<>();
         options.put("partitioning", "prefix");

@@ -1,7 +1,6 @@
 package io.capstan.serving.node;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.NodeEntry;
@@ -15,6 +14,7 @@ import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.ClusterKnowledge;
 import io.capstan.node.host.Host;

@@ -5,7 +5,7 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.roles.RoleEditor;
+import io.capstan.kernel.roles.RoleEditor;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;

@@ -1,7 +1,7 @@
 package io.capstan.sql.execution;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.SqlMemory;

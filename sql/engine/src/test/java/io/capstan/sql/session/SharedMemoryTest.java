@@ -3,7 +3,7 @@ package io.capstan.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.error.SqlException;

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Pins the bytes of roles, owners, privileges and policies. The golden file only gains lines.
 class StoredPrivilegesTest {
     private static final Path GOLDEN =
-            Path.of(
-                    "../../sql/engine/src/test/resources/io/capstan/sql/table/privileges-12.txt");
+            Path.of("../../sql/engine/src/test/resources/io/capstan/sql/table/privileges-12.txt");
     private static final List<String> KEYSPACES = List.of("sql.capstan", "sql..role_settings");
     private static final String CONTENT =
             """

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 /// entries, values and keys. The golden file only gains lines.
 class StoredUserTypesTest {
     private static final Path GOLDEN =
-            Path.of(
-                    "../../sql/engine/src/test/resources/io/capstan/sql/table/user-types-12.txt");
+            Path.of("../../sql/engine/src/test/resources/io/capstan/sql/table/user-types-12.txt");
     private static final String KEYSPACE = "sql.capstan";
     private static final String CONTENT =
             """

@@ -1,10 +1,10 @@
 package io.capstan.sql.execution;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.ExpressionReader;

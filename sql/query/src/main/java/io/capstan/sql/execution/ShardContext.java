@@ -1,7 +1,7 @@
 package io.capstan.sql.execution;
 
-import io.capstan.core.memory.NodeMemory;
-import io.capstan.core.port.RowProgramRunner;
+import io.capstan.kernel.memory.NodeMemory;
+import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.function.FunctionContext;

@@ -1,9 +1,9 @@
 package io.capstan.sql.execution;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.type.ValueEncoding;

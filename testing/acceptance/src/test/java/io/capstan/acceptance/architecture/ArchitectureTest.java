@@ -46,6 +46,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PURE =
             resideInAnyPackage(
                             "io.capstan.core..",
+                            "io.capstan.kernel..",
                             "io.capstan.placement..",
                             "io.capstan.membership..",
                             "io.capstan.overload..",
@@ -150,9 +151,12 @@ class ArchitectureTest {
     }
 
     /// Maven keeps the order of SQL's modules; this keeps that of the folders in them.
-@Test void noCyclesBetweenTheFoldersOfSql() { slices().matching("io.capstan.sql.(*)..").should().beFreeOfCycles().check(capstan); }
+    @Test
+    void noCyclesBetweenTheFoldersOfSql() {
+        slices().matching("io.capstan.sql.(*)..").should().beFreeOfCycles().check(capstan);
+    }
 
-private static boolean isFormerName(JavaClass type) {
+    private static boolean isFormerName(JavaClass type) {
         return type.isAnnotatedWith(Deprecated.class)
                 || type.getEnclosingClass().filter(ArchitectureTest::isFormerName).isPresent();
     }

@@ -35,7 +35,7 @@ final class CodeMap {
                             .results()
                             .toList()) {
                 boolean isGroup = row.group(3) != null;
-assertThat(root.resolve(row.group(1)).resolve(isGroup ? "" : "pom.xml")).exists();
+                assertThat(root.resolve(row.group(1)).resolve(isGroup ? "" : "pom.xml")).exists();
                 map.add(
                         row.group(2),
                         NAME.matcher(row.group(4)).results().map(name -> name.group()).toList());

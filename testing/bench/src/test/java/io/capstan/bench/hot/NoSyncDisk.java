@@ -1,7 +1,7 @@
 package io.capstan.bench.hot;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.port.Disk;
 import java.util.List;
 import java.util.function.LongConsumer;
 

@@ -1,9 +1,9 @@
 package io.capstan.gatewaysim.cql;
 
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.cql.CqlGateway;
+import io.capstan.kernel.program.ShardPrograms;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.SimulationConfig;

@@ -1,10 +1,10 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.kernel.program.ShardPrograms;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;

@@ -1,9 +1,9 @@
 package io.capstan.gatewaysim.etcd;
 
-import io.capstan.core.program.ShardPrograms;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
+import io.capstan.kernel.program.ShardPrograms;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;

@@ -1,6 +1,6 @@
 package io.capstan.operatorsim.operation;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import java.util.Optional;
 
 /// An action has taken effect on a kind of table, or was refused for this reason.

@@ -2,10 +2,10 @@ package io.capstan.operatorsim.operation;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.Disk;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.recovery.PlanSummary;
 import io.capstan.node.recovery.Recovery;

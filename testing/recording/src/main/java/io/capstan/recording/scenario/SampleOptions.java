@@ -1,7 +1,7 @@
 package io.capstan.recording.scenario;
 
 import io.capstan.core.policy.ProtocolRules;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

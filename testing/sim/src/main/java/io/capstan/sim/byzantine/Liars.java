@@ -6,7 +6,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.keys.Accusation;
 import io.capstan.sim.fault.Fault;

@@ -1,19 +1,19 @@
 package io.capstan.sim.byzantine;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Digests;
 import io.capstan.core.keys.Keyring;
-import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.pbft.message.Authenticator;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.Chain;

@@ -1,6 +1,6 @@
 package io.capstan.sim.cache;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.replication.raft.MemoryMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.ExternalWorkload;

@@ -1,6 +1,6 @@
 package io.capstan.sim.cache;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;

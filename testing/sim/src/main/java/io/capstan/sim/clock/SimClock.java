@@ -1,7 +1,7 @@
 package io.capstan.sim.clock;
 
-import io.capstan.core.port.Clock;
-import io.capstan.core.time.TimeInterval;
+import io.capstan.kernel.port.Clock;
+import io.capstan.kernel.time.TimeInterval;
 
 /// One node's clocks: a monotonic clock that may drift, and a wall clock that has an offset and may
 /// jump. The monotonic clock stops while the machine is suspended.

@@ -2,7 +2,7 @@ package io.capstan.sim.copy;
 
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;

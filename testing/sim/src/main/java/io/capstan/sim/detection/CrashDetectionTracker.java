@@ -1,6 +1,6 @@
 package io.capstan.sim.detection;
 
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.capstan.sim.detection;
 
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 
 /// One node's failure detector as the simulation sees it. Nodes are numbered from 1.
 interface DetectorInstance<M> {

@@ -1,7 +1,7 @@
 package io.capstan.sim.detection;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.sim.world.Scheduler;
 import java.util.ArrayList;
 import java.util.List;

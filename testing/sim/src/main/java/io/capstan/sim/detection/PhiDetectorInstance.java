@@ -1,6 +1,6 @@
 package io.capstan.sim.detection;
 
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.phi.DetectionTimeouts;
 import io.capstan.membership.phi.PhiAccrualDetector;
 import java.time.Duration;

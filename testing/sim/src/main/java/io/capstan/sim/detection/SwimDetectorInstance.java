@@ -1,8 +1,8 @@
 package io.capstan.sim.detection;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.membership.swim.SwimMark;
 import io.capstan.membership.swim.SwimMember;
 import io.capstan.membership.swim.SwimMessage;

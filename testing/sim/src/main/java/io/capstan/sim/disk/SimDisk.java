@@ -1,8 +1,8 @@
 package io.capstan.sim.disk;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.capstan.sim.disk;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

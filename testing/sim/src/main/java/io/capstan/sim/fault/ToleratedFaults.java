@@ -2,7 +2,7 @@ package io.capstan.sim.fault;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import io.capstan.recording.scenario.SampleOptions;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.capstan.sim.feed;
 
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;

@@ -1,10 +1,10 @@
 package io.capstan.sim.gateway;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;

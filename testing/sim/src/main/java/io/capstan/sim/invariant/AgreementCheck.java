@@ -1,11 +1,11 @@
 package io.capstan.sim.invariant;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.sim.trace.TraceDigest;
 import java.util.Map;
 import java.util.TreeMap;

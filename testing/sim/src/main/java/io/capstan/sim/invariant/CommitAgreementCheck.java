@@ -1,10 +1,10 @@
 package io.capstan.sim.invariant;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.kernel.actor.ActorAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.capstan.sim.invariant;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.OperationObserver;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.capstan.sim.invariant;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Message;
-import io.capstan.core.actor.Replica;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.protocol.GroupInvariants;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.Message;
+import io.capstan.kernel.actor.Replica;
+import io.capstan.kernel.protocol.GroupInvariants;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import io.capstan.sim.swarm.SimulatedProtocol;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.capstan.sim.overload;
 
-import io.capstan.core.protocol.ReplicationOptions;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.protocol.ReplicationOptions;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.RegionsPlan;

@@ -1,14 +1,14 @@
 package io.capstan.sim.program;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.program.Deadline;
-import io.capstan.core.program.Partitions;
-import io.capstan.core.program.ProgramBudget;
-import io.capstan.core.program.ProgramRows;
-import io.capstan.core.program.ShardPrograms;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.program.Deadline;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ProgramBudget;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardPrograms;
 
 /// Shard programs that keep a list of numbers in a partition: a row for each element, and one for
 /// the length. Their arguments are a number, and a variant that chooses how they work.

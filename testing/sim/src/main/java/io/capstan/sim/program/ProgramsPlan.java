@@ -1,7 +1,7 @@
 package io.capstan.sim.program;
 
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;

@@ -1,7 +1,7 @@
 package io.capstan.sim.run;
 
-import io.capstan.core.protocol.ReplicationProtocol;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.protocol.ReplicationProtocol;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.membership.liveness.LivenessMark;
 import io.capstan.membership.swim.SwimMark;
 import io.capstan.node.Protocols;

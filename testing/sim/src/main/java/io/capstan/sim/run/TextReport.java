@@ -1,6 +1,6 @@
 package io.capstan.sim.run;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;

@@ -1,14 +1,14 @@
 package io.capstan.sim.scenario;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.sim.clock.VirtualTime;
 import io.capstan.sim.invariant.AgreementCheck;

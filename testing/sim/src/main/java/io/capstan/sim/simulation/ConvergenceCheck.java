@@ -1,13 +1,13 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import io.capstan.sim.clock.SimClock;

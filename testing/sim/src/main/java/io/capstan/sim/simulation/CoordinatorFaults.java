@@ -1,7 +1,7 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;

@@ -1,9 +1,9 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.FolderCopy;

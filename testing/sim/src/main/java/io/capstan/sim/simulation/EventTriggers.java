@@ -1,7 +1,7 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ShardId;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.SimulationConfig;

@@ -1,7 +1,7 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;

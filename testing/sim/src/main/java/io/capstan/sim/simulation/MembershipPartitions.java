@@ -1,12 +1,12 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;

@@ -1,6 +1,5 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -10,6 +9,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.capstan.sim.simulation;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.recording.operation.ClientOperation;
 import java.util.LinkedHashMap;
 import java.util.List;

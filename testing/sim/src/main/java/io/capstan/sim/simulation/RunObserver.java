@@ -1,17 +1,17 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.ActorInput;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.OperationObserver;

@@ -1,12 +1,12 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;

@@ -1,9 +1,9 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;

@@ -2,7 +2,7 @@ package io.capstan.sim.swarm;
 
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import io.capstan.recording.scenario.SampleOptions;
 import java.util.LinkedHashMap;

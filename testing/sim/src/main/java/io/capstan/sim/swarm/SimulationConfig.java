@@ -1,6 +1,6 @@
 package io.capstan.sim.swarm;
 
-import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.storage.log.LogOptions;

@@ -1,8 +1,8 @@
 package io.capstan.sim.swarm;
 
 import io.capstan.core.consistency.Trait;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.recording.scenario.SampleOptions;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.network.LinkProfile;

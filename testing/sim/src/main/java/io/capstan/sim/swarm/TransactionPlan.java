@@ -1,8 +1,8 @@
 package io.capstan.sim.swarm;
 
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.transaction.coordinator.ThreePhaseMark;
 import java.util.List;
 import java.util.Locale;

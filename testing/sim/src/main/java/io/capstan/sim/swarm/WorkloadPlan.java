@@ -1,7 +1,7 @@
 package io.capstan.sim.swarm;
 
 import io.capstan.core.consistency.Trait;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.capstan.sim.trace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.RequestId;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Position;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.ResourcePressure;
+import io.capstan.kernel.log.FetchResult;
 
 /// Short digests of events that are the same in every JVM: none of them uses the identity hash code
 /// of an object, such as that of an enum constant.

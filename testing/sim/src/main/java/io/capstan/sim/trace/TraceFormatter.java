@@ -1,9 +1,9 @@
 package io.capstan.sim.trace;
 
-import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.ActorInput;
-import io.capstan.core.actor.ActorStatus;
+import io.capstan.kernel.actor.Actor;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ActorStatus;
 import java.util.Locale;
 import java.util.function.Consumer;
 

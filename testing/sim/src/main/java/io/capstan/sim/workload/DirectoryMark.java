@@ -1,6 +1,6 @@
 package io.capstan.sim.workload;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What a long campaign with directory tables must have done at least once.
 public enum DirectoryMark implements CoverageMark {

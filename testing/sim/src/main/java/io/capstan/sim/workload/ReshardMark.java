@@ -1,6 +1,6 @@
 package io.capstan.sim.workload;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What a long campaign with splits and merges must have done at least once.
 public enum ReshardMark implements CoverageMark {

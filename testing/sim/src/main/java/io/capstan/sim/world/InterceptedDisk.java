@@ -1,9 +1,9 @@
 package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.Disk;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.List;
 
 /// The disk as the host sees it. Every call with an effect is a point at which the node can be

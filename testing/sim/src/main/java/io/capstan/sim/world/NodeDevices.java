@@ -1,8 +1,8 @@
 package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.sim.disk.DeviceCompletions;
 import io.capstan.sim.disk.DiskProfile;
 import io.capstan.sim.disk.SimDisk;

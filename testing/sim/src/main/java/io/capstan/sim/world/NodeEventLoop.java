@@ -1,11 +1,11 @@
 package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.WakingPort;
 import io.capstan.sim.clock.SimClock;

@@ -2,15 +2,15 @@ package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Clock;
 import io.capstan.core.port.Network;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.RequestPort;
-import io.capstan.core.time.TimeInterval;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.port.Clock;
+import io.capstan.kernel.time.TimeInterval;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.host.Host;

@@ -2,10 +2,10 @@ package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
-import io.capstan.core.port.Readers;
-import io.capstan.core.port.RowProgramRunner;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Result;
+import io.capstan.kernel.port.Readers;
+import io.capstan.kernel.port.RowProgramRunner;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.capstan.sim.world;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.storage.log.LogOptions;
 import java.time.Duration;

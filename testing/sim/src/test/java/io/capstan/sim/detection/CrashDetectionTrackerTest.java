@@ -2,7 +2,7 @@ package io.capstan.sim.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
+import io.capstan.kernel.actor.Liveness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.capstan.sim.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk.WriteResult;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.Disk.WriteResult;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,10 +3,10 @@ package io.capstan.sim.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
-import io.capstan.core.port.KvStore.WriteResult;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.KvStore.WriteResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

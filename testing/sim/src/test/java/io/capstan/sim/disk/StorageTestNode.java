@@ -10,11 +10,6 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.RecoveredState;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -28,6 +23,11 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.storage.log.EntryReadResult;
 import io.capstan.storage.log.LogOptions;
 import io.capstan.storage.log.LogRecovery;
@@ -255,7 +255,7 @@ final class StorageTestNode implements DeviceCompletions {
                         .orElseGet(() ->
                                 ShardStore.create(
                                         store, REPLICA, descriptor(shard.id), 1, new RowCache(0)));
-        Optional<io.capstan.core.log.SnapshotChunk> unfinished =
+        Optional<io.capstan.kernel.log.SnapshotChunk> unfinished =
                 new SnapshotInstaller(store, shard.id, REPLICA).unfinished();
         ReplicaRecovery reopening = ReplicaRecovery.recover(log, shard.store, unfinished, true);
         if (!(reopening instanceof ReplicaRecovery.Recovered ready)) {

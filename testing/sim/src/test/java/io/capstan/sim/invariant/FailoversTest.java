@@ -2,7 +2,6 @@ package io.capstan.sim.invariant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
@@ -13,6 +12,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.RaftRules;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.recording.operation.ClientOperation;
 import java.time.Duration;
 import java.util.EnumSet;

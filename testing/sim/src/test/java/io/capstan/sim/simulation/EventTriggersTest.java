@@ -3,11 +3,11 @@ package io.capstan.sim.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;

@@ -1,7 +1,7 @@
 package io.capstan.sqlsim.program;
 
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;

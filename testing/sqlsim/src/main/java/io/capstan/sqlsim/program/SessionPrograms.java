@@ -1,6 +1,6 @@
 package io.capstan.sqlsim.program;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import java.util.List;
 
 /// The programs of the workload `sql-sessions`, in which sessions tell and exclude each other.

@@ -9,7 +9,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;

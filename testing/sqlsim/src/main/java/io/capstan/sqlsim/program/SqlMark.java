@@ -1,6 +1,6 @@
 package io.capstan.sqlsim.program;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What a campaign of the SQL workload must have committed at least once.
 public enum SqlMark implements CoverageMark {

@@ -1,9 +1,9 @@
 package io.capstan.sqlsim.program;
 
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.kernel.protocol.ReplicationOptions;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TransactionPlan;

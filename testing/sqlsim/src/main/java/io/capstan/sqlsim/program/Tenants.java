@@ -6,7 +6,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.shard.PartitionLayout;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.layout.PartitionedKeys;

@@ -2,7 +2,7 @@ package io.capstan.sqlsim.saga;
 
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;

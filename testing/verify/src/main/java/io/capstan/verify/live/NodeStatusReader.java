@@ -1,6 +1,6 @@
 package io.capstan.verify.live;
 
-import io.capstan.core.actor.ReplicaRole;
+import io.capstan.kernel.actor.ReplicaRole;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -7,7 +7,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.ProtocolRegistry;
-import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.scenario.SampleOptions;

@@ -2,7 +2,7 @@ package io.capstan.server.port.disk;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.port.Disk;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.NoSpaceErrors;

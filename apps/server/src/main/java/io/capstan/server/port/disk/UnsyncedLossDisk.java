@@ -1,7 +1,7 @@
 package io.capstan.server.port.disk;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
+import io.capstan.kernel.port.Disk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

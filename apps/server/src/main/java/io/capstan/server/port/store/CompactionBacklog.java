@@ -33,7 +33,7 @@ final class CompactionBacklog implements AutoCloseable {
         return Math.clamp((double) (amount - normal) / (limit - normal), 0, 1);
     }
 
-    /// See [io.capstan.core.port.KvStore#backlog].
+    /// See [io.capstan.kernel.port.KvStore#backlog].
     double share() {
         return share;
     }

@@ -1,6 +1,6 @@
 package io.capstan.server.port.store;
 
-import io.capstan.core.port.KvBatch;
+import io.capstan.kernel.port.KvBatch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

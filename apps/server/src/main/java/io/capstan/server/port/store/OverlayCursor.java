@@ -1,7 +1,7 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

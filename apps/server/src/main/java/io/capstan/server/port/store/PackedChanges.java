@@ -1,7 +1,7 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
+import io.capstan.kernel.port.KvBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

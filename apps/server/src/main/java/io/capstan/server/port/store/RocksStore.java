@@ -1,8 +1,8 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.NoSpaceErrors;

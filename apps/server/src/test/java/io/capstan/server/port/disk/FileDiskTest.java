@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.Disk;
 import io.capstan.server.port.RecordedCompletions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -3,7 +3,7 @@ package io.capstan.server.port.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
+import io.capstan.kernel.port.KvBatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -3,9 +3,9 @@ package io.capstan.server.port.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import io.capstan.server.port.RecordedCompletions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,9 +1,9 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
-import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

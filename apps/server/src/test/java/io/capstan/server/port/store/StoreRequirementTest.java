@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.port.KvBatch;
+import io.capstan.kernel.port.KvBatch;
 import io.capstan.server.port.RecordedCompletions;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.JobContext;
 import io.capstan.node.control.job.JobSource;

@@ -1,6 +1,5 @@
 package io.capstan.node.control.copy;
 
-import io.capstan.core.actor.Outbox;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
@@ -18,9 +17,10 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.NoMessage;
 import java.util.ArrayList;
 import java.util.List;

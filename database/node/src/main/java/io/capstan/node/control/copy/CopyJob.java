@@ -1,7 +1,6 @@
 package io.capstan.node.control.copy;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Outbox;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
@@ -15,8 +14,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Outbox;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;

@@ -1,10 +1,10 @@
 package io.capstan.node.control.job;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.time.CurrentTime;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.capstan.node.control.job;
 
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.SortedMap;

@@ -1,13 +1,13 @@
 package io.capstan.replication.pbft.message;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Digests;
 import io.capstan.core.keys.Keyring;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.replication.pbft.message.Payload.ViewChange;
 import java.util.Optional;
 

@@ -3,8 +3,8 @@ package io.capstan.replication.pbft.message;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.keys.Digests;
-import io.capstan.core.log.SnapshotChunk;
-import io.capstan.core.wire.SnapshotChunkCodec;
+import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.kernel.wire.SnapshotChunkCodec;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.capstan.replication.pbft.message;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Message;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.actor.Message;
 
 /// An encoded [Payload], with a MAC that convinces only its receiver. See [Authenticator].
 public record PbftMessage(Bytes body, Bytes mac) implements Message {

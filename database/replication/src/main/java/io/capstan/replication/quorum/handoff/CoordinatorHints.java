@@ -1,13 +1,13 @@
 package io.capstan.replication.quorum.handoff;
 
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.LocalLog;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.ClosedTimestamps;

@@ -1,11 +1,6 @@
 package io.capstan.replication.quorum.handoff;
 
 import io.capstan.core.Invariant;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
-import io.capstan.core.log.LogRecord;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.request.Command;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.Dot;
@@ -14,6 +9,11 @@ import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
+import io.capstan.kernel.log.LogRecord;
+import io.capstan.kernel.log.RecoveredState;
 import io.capstan.replication.quorum.state.QuorumMark;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.ArrayDeque;

@@ -1,9 +1,6 @@
 package io.capstan.replication.quorum.handoff;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.Entry;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.Dot;
@@ -11,6 +8,9 @@ import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.Entry;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.Watermark;
 import io.capstan.replication.quorum.state.QuorumMark;

@@ -1,7 +1,6 @@
 package io.capstan.replication.quorum.message;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Message;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.ShardDescriptor;
@@ -9,6 +8,7 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.Message;
 import io.capstan.replication.merge.MerkleTree;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public sealed interface QuorumMessage extends Message {
     }
 
     /// Rows with all their versions, ordered by routing key; `continuation` as in
-    /// [io.capstan.core.log.FetchResult.Rows].
+    /// [io.capstan.kernel.log.FetchResult.Rows].
     record Rows(
             long correlationId,
             List<VersionedRow> rows,

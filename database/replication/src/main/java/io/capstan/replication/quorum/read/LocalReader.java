@@ -1,14 +1,14 @@
 package io.capstan.replication.quorum.read;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.SeenRows;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.ReplicaFrontier;

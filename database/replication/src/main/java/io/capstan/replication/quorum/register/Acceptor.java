@@ -1,12 +1,12 @@
 package io.capstan.replication.quorum.register;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.MutationLog;
 import io.capstan.replication.quorum.state.QuorumState;

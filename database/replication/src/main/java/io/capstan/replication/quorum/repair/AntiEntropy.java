@@ -1,13 +1,13 @@
 package io.capstan.replication.quorum.repair;
 
-import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
 import io.capstan.replication.quorum.membership.DepartedReplicas;
 import io.capstan.replication.quorum.message.QuorumMessage;

@@ -1,10 +1,10 @@
 package io.capstan.replication.quorum.repair;
 
-import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.DotSet;
+import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.RowDifferences;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.MutationLog;

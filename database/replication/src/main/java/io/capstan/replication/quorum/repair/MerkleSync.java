@@ -1,18 +1,18 @@
 package io.capstan.replication.quorum.repair;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.cell.CellRows;
 import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchRequest;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.cell.CellRows;
+import io.capstan.kernel.log.FetchRequest;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.MerkleTree;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
 import io.capstan.replication.quorum.message.QuorumMessage;

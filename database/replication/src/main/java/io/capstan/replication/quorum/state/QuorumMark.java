@@ -1,6 +1,6 @@
 package io.capstan.replication.quorum.state;
 
-import io.capstan.core.trace.CoverageMark;
+import io.capstan.kernel.trace.CoverageMark;
 
 /// What the replicas of quorum tables must do at least once in a test campaign. The simulator
 /// prints these names.

@@ -1,18 +1,18 @@
 package io.capstan.replication.quorum.state;
 
-import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
-import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.ActorEvent;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.log.RecoveredState;
+import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.merge.ReplicaState;
 import io.capstan.replication.merge.SiblingMark;
 import io.capstan.replication.quorum.membership.Quorums;

@@ -2,7 +2,6 @@ package io.capstan.replication.quorum.write;
 
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -15,6 +14,7 @@ import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.kernel.log.FetchResult;
 import io.capstan.replication.merge.CellWrite;
 import io.capstan.replication.merge.MutationHeader;
 import io.capstan.replication.merge.SiblingWrites;

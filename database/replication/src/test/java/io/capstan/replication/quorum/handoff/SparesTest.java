@@ -3,8 +3,6 @@ package io.capstan.replication.quorum.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
@@ -13,6 +11,8 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.quorum.ReplicaHarness;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.QuorumState;

@@ -3,7 +3,6 @@ package io.capstan.replication.quorum.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -24,6 +23,7 @@ import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.merge.MutationHeader;
 import io.capstan.replication.quorum.ReplicaHarness;
 import io.capstan.replication.quorum.ThreeReplicas;

@@ -2,11 +2,11 @@ package io.capstan.replication.quorum.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Liveness;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.actor.Liveness;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.quorum.ReplicaHarness;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.Watermark;

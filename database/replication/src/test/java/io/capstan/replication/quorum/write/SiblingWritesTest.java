@@ -3,7 +3,6 @@ package io.capstan.replication.quorum.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -17,6 +16,7 @@ import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.CausalContextCodec;
+import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.merge.SiblingReplacement;
 import io.capstan.replication.quorum.ReplicaHarness;
 import io.capstan.replication.quorum.ThreeReplicas;

@@ -3,13 +3,13 @@ package io.capstan.replication.quorum.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Timer;
-import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.replication.quorum.ReplicaHarness;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.QuorumState;

@@ -1,6 +1,6 @@
 package io.capstan.saga.engine.port;
 
-import io.capstan.core.memory.NodeMemory;
+import io.capstan.kernel.memory.NodeMemory;
 import java.util.concurrent.Executor;
 
 /// All that the engine needs beside its client, which must be one that may do everything.

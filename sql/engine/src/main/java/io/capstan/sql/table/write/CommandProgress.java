@@ -77,7 +77,7 @@ public final class CommandProgress {
         if (now != null && !now.isCopy()) update(done + more, 0);
     }
 
-    @Nullable Report report() {
+    public @Nullable Report report() {
         Report now = phase;
         if (now == null) return null;
         long total = now.total() == 0 ? 0 : Math.max(now.total(), done);

@@ -1,7 +1,0 @@
-package io.capstan.core.actor;
-
-import io.capstan.core.request.Command;
-import io.capstan.core.request.Outcome;
-
-/// An applied command and what the state machine made of it.
-public record CommandResult(Command command, Outcome outcome) {}

@@ -1,5 +1,0 @@
-package io.capstan.core.actor;
-
-/// A message between actors of one kind. Each kind is a sealed interface of records and has a
-/// codec.
-public interface Message {}

@@ -1,5 +1,0 @@
-/// The contract between host and actors: an actor receives inputs and acts only through its outbox.
-@NullMarked
-package io.capstan.core.actor;
-
-import org.jspecify.annotations.NullMarked;

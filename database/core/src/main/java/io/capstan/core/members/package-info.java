@@ -1,5 +1,0 @@
-/// The steps by which the members of a shard change if it has no leader to decide them.
-@NullMarked
-package io.capstan.core.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Shard programs: code of a gateway that reads and writes the rows of one shard, at that shard and
-/// as one atomic step. Start with [io.capstan.core.program.ShardProgram].
-@NullMarked
-package io.capstan.core.program;
-
-import org.jspecify.annotations.NullMarked;

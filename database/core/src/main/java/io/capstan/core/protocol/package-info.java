@@ -1,5 +1,0 @@
-/// The interfaces of a replication protocol and of the state machine that all protocols drive.
-@NullMarked
-package io.capstan.core.protocol;
-
-import org.jspecify.annotations.NullMarked;

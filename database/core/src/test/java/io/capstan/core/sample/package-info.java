@@ -1,5 +1,0 @@
-/// Random values from a seed, for property-based tests.
-@NullMarked
-package io.capstan.core.sample;
-
-import org.jspecify.annotations.NullMarked;

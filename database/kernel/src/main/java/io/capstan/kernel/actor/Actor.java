@@ -1,0 +1,21 @@
+package io.capstan.kernel.actor;
+
+import io.capstan.kernel.time.CurrentTime;
+
+/// A deterministic state machine with one owner, run by one thread at a time. Everything it knows
+/// arrives as input; everything it does leaves through `out`.
+///
+/// A step does a bounded amount of work. An actor continues longer work by setting a timer with
+/// delay zero. Calls on `out` never call back into the actor.
+public interface Actor<M extends Message> {
+    void on(CurrentTime now, ActorInput<M> input, Outbox<M> out);
+
+    /// Follows the last input of a turn. What the actor does here, it does once for all of them.
+    default void afterInputs(CurrentTime now, Outbox<M> out) {}
+
+    ActorStatus status();
+
+    /// Cheap checks of the invariants that hold between steps; throws
+    /// [io.capstan.core.Invariant.Violation]. The simulator calls it after every step.
+    void checkInvariants();
+}

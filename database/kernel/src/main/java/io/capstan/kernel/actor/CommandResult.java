@@ -1,0 +1,7 @@
+package io.capstan.kernel.actor;
+
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Outcome;
+
+/// An applied command and what the state machine made of it.
+public record CommandResult(Command command, Outcome outcome) {}

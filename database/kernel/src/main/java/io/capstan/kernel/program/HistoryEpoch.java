@@ -1,0 +1,47 @@
+package io.capstan.kernel.program;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.time.HybridTime;
+
+/// The row that tells the programs of a partition when its history last broke: at a restore or a
+/// recovery. Clients may have seen numbers that the partition's counters no longer know of, so a
+/// counter leaps to [#firstNumber]. That assumes that the old cluster has stopped.
+///
+/// The time is the row's value, so an online copy carries it and begins no epoch. Backups leave the
+/// row out. Programs read it with [ProgramRows#epoch].
+@Internal
+public final class HistoryEpoch {
+    /// After the gateways' own keys, and before the deadlines.
+    private static final Bytes MARKER = Bytes.wrap(new byte[] {-1, -1, 'b'});
+
+    private HistoryEpoch() {}
+
+    /// Whether the table's programs give out numbers. Such a table has few partitions.
+    public static boolean isKeptIn(String table, TablePolicy policy) {
+        return policy.keepsPrefixes()
+                && policy.has(Trait.TRANSACTIONS)
+                && (table.startsWith("dynamodb.") || table.startsWith("etcd."));
+    }
+
+    public static Bytes key(Bytes keyInPartition) {
+        return Partitions.prefixOf(keyInPartition).concat(MARKER);
+    }
+
+    public static boolean isKey(Bytes key) {
+        return key.length() == Partitions.PREFIX_BYTES + MARKER.length() && key.equals(key(key));
+    }
+
+    /// The write that begins an epoch.
+    public static Mutation.Put begin(Bytes keyInPartition, HybridTime time) {
+        return new Mutation.Put(key(keyInPartition), Bytes.ofLong(time.value()));
+    }
+
+    /// The epoch's time in microseconds, which no partition reaches by counting.
+    public static long firstNumber(HybridTime epoch) {
+        return epoch.millis() * 1000;
+    }
+}

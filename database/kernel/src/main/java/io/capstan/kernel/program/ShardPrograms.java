@@ -1,0 +1,76 @@
+package io.capstan.kernel.program;
+
+import io.capstan.core.Internal;
+import io.capstan.core.Invariant;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.FreeingPuts;
+import io.capstan.core.request.ProgramCall;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The programs that a node knows, by kind. All nodes of a cluster know the same ones.
+///
+/// Kinds are stored in logs and never reused: 1 to 15 are built in, 16 to 31 belong to DynamoDB's
+/// gateway, 32 to 47 to etcd's, 48 to 63 to CQL's, and those from 1,000 to tests.
+@Internal
+public final class ShardPrograms {
+    public static final ShardPrograms BUILT_IN =
+            new ShardPrograms(new TreeMap<>(), WorkLimits.FULL)
+                    .with(RangePrograms.DELETE, RangePrograms.DELETION)
+                    .with(RangePrograms.COUNT, RangePrograms.COUNTING);
+
+    private final SortedMap<Integer, ShardProgram> byKind;
+    private final WorkLimits limits;
+
+    private ShardPrograms(SortedMap<Integer, ShardProgram> byKind, WorkLimits limits) {
+        this.byKind = byKind;
+        this.limits = limits;
+    }
+
+    public ShardPrograms limitedTo(WorkLimits other) {
+        return new ShardPrograms(byKind, other);
+    }
+
+    public WorkLimits limits() {
+        return limits;
+    }
+
+    public ShardPrograms with(int kind, ShardProgram program) {
+        Invariant.check(find(kind).isEmpty(), "two programs have the kind %s", kind);
+        SortedMap<Integer, ShardProgram> all = new TreeMap<>(byKind);
+        all.put(kind, program);
+        return new ShardPrograms(all, limits);
+    }
+
+    public Optional<ShardProgram> find(int kind) {
+        return kind == Deadline.FIRE
+                ? Optional.of((key, rows) -> Deadline.fire(key, rows, this))
+                : Optional.ofNullable(byKind.get(kind));
+    }
+
+    /// Whether a full disk accepts the command, because it only deletes and has [FreeingPuts], or
+    /// runs a deadline or a program that [frees space][ShardProgram#freesSpace].
+    public boolean freesSpace(Command command) {
+        if (!(command instanceof Command.Program program)) return FreeingPuts.freeSpace(command);
+        ProgramCall call = program.call();
+        ShardProgram known = byKind.get(call.kind());
+        try {
+            return known == null
+                    ? call.kind() == Deadline.FIRE
+                    : known.freesSpace(call.arguments());
+        } catch (RuntimeException malformedArguments) {
+            return false;
+        }
+    }
+
+    /// See [ShardProgram#isEssential].
+    public boolean isEssential(ProgramCall call) {
+        ShardProgram known = byKind.get(call.kind());
+        try {
+            return known != null && known.isEssential(call.arguments());
+        } catch (RuntimeException malformedArguments) {
+            return false;
+        }
+    }
+}

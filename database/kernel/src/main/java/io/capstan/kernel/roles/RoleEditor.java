@@ -1,0 +1,165 @@
+package io.capstan.kernel.roles;
+
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.RoleNames;
+import io.capstan.core.access.Roles;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Applies changes to a copy of the roles.
+///
+/// Invariants
+/// 1. `root` exists, can log in and may do everything.
+/// 2. Every membership names an existing role, and memberships form no cycle.
+public final class RoleEditor {
+    private final SortedMap<String, Role> roles = new TreeMap<>();
+
+    private final SortedMap<String, SortedMap<String, String>> attributes = new TreeMap<>();
+
+    public RoleEditor(Roles before) {
+        before.all().forEach(this::put);
+        for (String name : roles.keySet())
+            attributes.put(name, new TreeMap<>(before.attributes(name)));
+    }
+
+    public Roles result() {
+        return new Roles(roles.values(), attributes);
+    }
+
+    /// Why the change is refused; empty if it was applied.
+    public Optional<Outcome.Refused> apply(RoleChange change) {
+        String name = change.role();
+        Optional<String> badName = RoleNames.problem(name);
+        if (badName.isPresent()) return invalid(badName.get());
+        Role role = roles.get(name);
+        if (role == null && change instanceof RoleChange.Drop drop && drop.ifExists())
+            return Optional.empty();
+        if (role == null)
+            return change instanceof RoleChange.Create create
+                    ? put(new Role(name, create.canLogIn(), Optional.empty(), List.of(), List.of()))
+                    : unknown(name);
+        if (name.equals(RoleNames.ROOT)
+                && !(change instanceof RoleChange.SetPassword
+                        || change instanceof RoleChange.Create
+                        || change instanceof RoleChange.SetAttribute
+                        || change instanceof RoleChange.AddMembership
+                        || change instanceof RoleChange.RemoveMembership))
+            return invalid("only the password of root can be changed; create another user");
+        return switch (change) {
+            case RoleChange.Create unused ->
+                    Optional.of(
+                            new Outcome.Refused(
+                                    ErrorCode.ROLE_EXISTS,
+                                    "the user or role '"
+                                            + name
+                                            + "' exists already; choose another name"));
+            case RoleChange.Drop unused -> drop(name);
+            case RoleChange.SetLogin set -> put(role.withLogin(set.canLogIn()));
+            case RoleChange.SetAttribute set -> {
+                attributesOf(name).compute(set.name(), (key, old) -> set.value().orElse(null));
+                yield Optional.empty();
+            }
+            case RoleChange.SetPassword set ->
+                    set.password().stream().allMatch(PasswordVerifier::isValid)
+                            ? put(role.withPassword(set.password()))
+                            : invalid(
+                                    "the verifier is invalid; use SCRAM-SHA-256 with "
+                                            + PasswordVerifier.MIN_ITERATIONS
+                                            + " to "
+                                            + PasswordVerifier.MAX_ITERATIONS
+                                            + " iterations");
+            case RoleChange.AddGrant(String unused, Grant grant) ->
+                    refusal(grant).or(() -> put(role.withGrants(plus(role.grants(), grant))));
+            case RoleChange.RemoveGrant(String unused, Grant grant) ->
+                    refusal(grant).or(() -> revoke(role, grant, grant::includes));
+            case RoleChange.RemoveExactGrant(String unused, Grant grant) ->
+                    refusal(grant).or(() -> revoke(role, grant, grant::equals));
+            case RoleChange.AddMembership(String unused, String other) ->
+                    addMembership(role, other);
+            case RoleChange.RemoveMembership(String unused, String other) ->
+                    roles.containsKey(other) ? put(withoutMembership(role, other)) : unknown(other);
+        };
+    }
+
+    private Optional<Outcome.Refused> drop(String name) {
+        roles.remove(name);
+        attributes.remove(name);
+        roles.replaceAll((key, role) -> withoutMembership(role, name));
+        return Optional.empty();
+    }
+
+    /// A revocation that a wider grant makes useless must not seem to have worked.
+    private Optional<Outcome.Refused> revoke(Role role, Grant revoked, Predicate<Grant> isRemoved) {
+        List<Grant> kept =
+                role.grants().stream()
+                        .filter(held ->
+                                held.privilege() != revoked.privilege() || !isRemoved.test(held))
+                        .toList();
+        for (Grant held : kept)
+            if (held.includes(revoked))
+                return invalid(
+                        role.name()
+                                + " has "
+                                + held
+                                + ", which includes "
+                                + revoked
+                                + "; revoke that instead");
+        return put(role.withGrants(kept));
+    }
+
+    private Optional<Outcome.Refused> addMembership(Role role, String other) {
+        if (!roles.containsKey(other)) return unknown(other);
+        if (Roles.withInherited(roles, other).contains(role))
+            return invalid(
+                    role.name()
+                            + " would be a member of itself through "
+                            + other
+                            + "; revoke that membership first");
+        return put(role.withMemberOf(plus(role.memberOf(), other)));
+    }
+
+    private SortedMap<String, String> attributesOf(String name) {
+        return attributes.computeIfAbsent(name, key -> new TreeMap<>());
+    }
+
+    private Role withoutMembership(Role role, String other) {
+        attributesOf(role.name()).remove(Roles.ADMIN_OF + other);
+        return role.withMemberOf(
+                role.memberOf().stream().filter(each -> !each.equals(other)).toList());
+    }
+
+    private static <T> List<T> plus(List<T> list, T added) {
+        return Stream.concat(list.stream(), Stream.of(added)).distinct().toList();
+    }
+
+    private Optional<Outcome.Refused> put(Role role) {
+        roles.put(role.name(), role);
+        return Optional.empty();
+    }
+
+    private static Optional<Outcome.Refused> refusal(Grant grant) {
+        return grant.problem().flatMap(RoleEditor::invalid);
+    }
+
+    private static Optional<Outcome.Refused> unknown(String name) {
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.UNKNOWN_ROLE,
+                        "there is no user or role '"
+                                + name
+                                + "'; `capstan user list` shows the existing ones"));
+    }
+
+    private static Optional<Outcome.Refused> invalid(String why) {
+        return Optional.of(new Outcome.Refused(ErrorCode.MALFORMED, why));
+    }
+}
