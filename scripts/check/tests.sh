@@ -28,7 +28,7 @@ thoroughly() { # COMMAND...
 short_traces=-XX:MaxJavaStackTraceDepth=40
 
 modules_except() { # MODULES
-    sed -n 's|.*<module>.*/\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"
+    sed -n 's,<module>sql/[a-z]*,<module>/sql,; s,.*<module>.*/\(.*\)</module>.*,\1,p' "$root/pom.xml" | uniq | grep -vxE "${1// /|}"
 }
 
 pure_tests() {

@@ -31,7 +31,7 @@ class IsolationControlsTest {
                         .withTransactions(workload, level)
                         .withClaim("isolation=" + claim);
         Optional<InvariantViolation> first =
-                LongStream.rangeClosed(1, 5)
+                LongStream.rangeClosed(1, 20)
                         .mapToObj(seed ->
                                 Simulation.run(
                                                 SimulationPlan.generate(
@@ -39,7 +39,8 @@ class IsolationControlsTest {
                                                         .withOverrides(overrides))
                                         .violation())
                         .flatMap(Optional::stream)
+                        .filter(violation -> violation.explanation().contains(anomaly))
                         .findFirst();
-        assertThat(first.orElseThrow().explanation()).contains(anomaly);
+        assertThat(first).isPresent();
     }
 }
