@@ -47,23 +47,14 @@ record StoredPolicy(TablePolicy base, int marks) {
             TablePolicy policy, int marks, ReplicaCount count, ConflictRule rule) {
         QuorumPolicy quorum = policy.quorum().orElse(null);
         if (quorum == null || marks == 0) return policy;
-        return new TablePolicy(
-                policy.protocolText(),
-                policy.replicas(),
-                policy.shards(),
-                policy.partitioning(),
-                policy.versionAge(),
-                policy.consistency(),
-                policy.floor(),
-                Optional.of(
-                        new QuorumPolicy(
-                                (marks & LOCAL_READS) == 0 ? quorum.readQuorum() : count,
-                                (marks & LOCAL_WRITES) == 0 ? quorum.writeQuorum() : count,
-                                (marks & CRDT) == 0 ? quorum.conflict() : rule,
-                                quorum.ttl(),
-                                quorum.conditional(),
-                                quorum.sloppy())),
-                policy.commitWait(),
-                policy.keepsPrefixes());
+        var marked =
+                new QuorumPolicy(
+                        (marks & LOCAL_READS) == 0 ? quorum.readQuorum() : count,
+                        (marks & LOCAL_WRITES) == 0 ? quorum.writeQuorum() : count,
+                        (marks & CRDT) == 0 ? quorum.conflict() : rule,
+                        quorum.ttl(),
+                        quorum.conditional(),
+                        quorum.sloppy());
+        return policy.toBuilder().quorum(Optional.of(marked)).build();
     }
 }

@@ -14,8 +14,8 @@ import java.util.SortedMap;
 /// partitioned, and how recent its answers are.
 ///
 /// - `replication`: the protocol's name. Protocols other than `raft` and `quorum` also keep their
-///   [own options][#protocolOptions] in this component. The `with` methods preserve them; a policy
-///   that is constructed from the name alone has their defaults.
+///   [own options][#protocolOptions] in this component. [#toBuilder] and the `with` methods
+///   preserve them; a policy that is constructed from the name alone has their defaults.
 /// - `replicas`: voters per shard, at least 1.
 /// - `shards`: how many shards the table has when it is created, at least 1.
 /// - `versionAge`: how long old versions of a row stay readable. In a leaderless table: how old a
@@ -145,7 +145,7 @@ public record TablePolicy(
         return ProtocolText.options(protocolText());
     }
 
-    /// The protocol with its traits and options, for codecs and copies (decision 29).
+    /// The protocol with its traits and options, for codecs (decision 29).
     @Internal
     public String protocolText() {
         return keepsPrefixes() ? replication.substring(PREFIX_MARK.length()) : replication;
@@ -190,17 +190,9 @@ public record TablePolicy(
 
     @Internal
     public TablePolicy withProtocolText(String text, Optional<QuorumPolicy> merging) {
-        return new TablePolicy(
-                text,
-                replicas,
-                shards,
-                partitioning,
-                versionAge,
-                consistency,
-                floor,
-                merging,
-                commitWait,
-                keepsPrefixes());
+        Builder copy = toBuilder().quorum(merging);
+        copy.protocolText = text;
+        return copy.build();
     }
 
     /// @deprecated use [#withConsistency]
@@ -211,29 +203,90 @@ public record TablePolicy(
 
     /// The same policy with another default level.
     public TablePolicy withConsistency(Consistency usual) {
-        return new TablePolicy(
-                replication,
-                replicas,
-                shards,
-                partitioning,
-                versionAge,
-                usual,
-                floor,
-                quorum,
-                commitWait);
+        return toBuilder().consistency(usual).build();
     }
 
     public TablePolicy withCommitWait(boolean waits) {
-        return new TablePolicy(
-                replication,
-                replicas,
-                shards,
-                partitioning,
-                versionAge,
-                consistency,
-                floor,
-                quorum,
-                waits);
+        return toBuilder().commitWait(waits).build();
+    }
+
+    /// Begins a copy that keeps every option that is not set anew, also those without a component.
+    public Builder toBuilder() {
+        return new Builder(this);
+    }
+
+    /// A copy of a policy with some changes. The node checks whether they fit together.
+    public static final class Builder {
+        private final TablePolicy original;
+        private String protocolText;
+        private int replicas;
+        private int shards;
+        private Duration versionAge;
+        private Consistency consistency;
+        private Optional<Consistency> floor;
+        private Optional<QuorumPolicy> quorum;
+        private boolean commitWait;
+
+        private Builder(TablePolicy original) {
+            this.original = original;
+            protocolText = original.protocolText();
+            replicas = original.replicas;
+            shards = original.shards;
+            versionAge = original.versionAge;
+            consistency = original.consistency;
+            floor = original.floor;
+            quorum = original.quorum;
+            commitWait = original.commitWait;
+        }
+
+        public Builder replicas(int replicas) {
+            this.replicas = replicas;
+            return this;
+        }
+
+        public Builder shards(int shards) {
+            this.shards = shards;
+            return this;
+        }
+
+        public Builder versionAge(Duration versionAge) {
+            this.versionAge = versionAge;
+            return this;
+        }
+
+        public Builder consistency(Consistency consistency) {
+            this.consistency = consistency;
+            return this;
+        }
+
+        public Builder floor(Optional<Consistency> floor) {
+            this.floor = floor;
+            return this;
+        }
+
+        public Builder quorum(Optional<QuorumPolicy> quorum) {
+            this.quorum = quorum;
+            return this;
+        }
+
+        public Builder commitWait(boolean commitWait) {
+            this.commitWait = commitWait;
+            return this;
+        }
+
+        public TablePolicy build() {
+            return new TablePolicy(
+                    protocolText,
+                    replicas,
+                    shards,
+                    original.partitioning,
+                    versionAge,
+                    consistency,
+                    floor,
+                    quorum,
+                    commitWait,
+                    original.keepsPrefixes());
+        }
     }
 
     /// Leaves out what is not set, as in the golden files of earlier releases.

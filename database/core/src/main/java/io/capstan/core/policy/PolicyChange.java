@@ -128,17 +128,15 @@ public record PolicyChange(
     /// Its quorums are numbers then; replicas add a `local_majority` of either policy themselves.
     public TablePolicy replicaPolicy() {
         if (isPublished()) return to;
-        return new TablePolicy(
-                from.protocolText(),
-                Math.max(from.replicas(), to.replicas()),
-                from.shards(),
-                from.partitioning(),
-                Collections.min(List.of(from.versionAge(), to.versionAge())),
-                from.consistency(),
-                from.floor(),
-                isChangingQuorums() ? from.quorum().map(this::withLargerQuorums) : from.quorum(),
-                from.commitWait() || to.commitWait(),
-                from.keepsPrefixes());
+        return from.toBuilder()
+                .replicas(Math.max(from.replicas(), to.replicas()))
+                .versionAge(Collections.min(List.of(from.versionAge(), to.versionAge())))
+                .quorum(
+                        isChangingQuorums()
+                                ? from.quorum().map(this::withLargerQuorums)
+                                : from.quorum())
+                .commitWait(from.commitWait() || to.commitWait())
+                .build();
     }
 
     /// The policy by which old versions are removed: no node may still rely on a longer age.
