@@ -54,7 +54,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "At its first start a node needs --join with the founding nodes' addresses. All",
+            "Without --name and --join it runs alone, with its data in ./capstan-data/local.",
+            "Otherwise its first start needs --join with the founding nodes' addresses. All",
             "founding nodes get the same list, and the cluster forms once all of them run.",
             "Any other node joins the cluster. Later starts need --join only if all nodes",
             "have new addresses.",
@@ -119,7 +120,8 @@ public final class StartCommand implements Callable<Integer> {
         ConfigFlags given = requireNonNull(flags, "made with the command");
         return switch (given.load(spec.commandLine())) {
             case ConfigResult.Refused(List<ConfigError> mistakes) -> refused(mistakes);
-            case ConfigResult.Accepted(Configuration configuration) -> {
+            case ConfigResult.Accepted(Configuration loaded) -> {
+                Configuration configuration = NodeSettingsFactory.aloneUnlessNamed(loaded);
                 Optional<ConfigError> missing = NodeSettingsFactory.missing(configuration);
                 yield missing.isPresent() ? refused(List.of(missing.get())) : start(configuration);
             }

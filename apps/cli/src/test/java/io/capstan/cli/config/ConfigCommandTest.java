@@ -114,7 +114,7 @@ class ConfigCommandTest {
 
     @Test
     void anInvalidFlagIsAUsageErrorAndAnInvalidFileFails() throws IOException {
-        assertThat(run("start")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("start", "--join", "127.0.0.1:7400")).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("--name", "CAPSTAN_NAME");
         assertThat(run("start", "--name", "n1", "--listen", "0.0.0.0:7400"))
                 .isEqualTo(ExitCode.USAGE);

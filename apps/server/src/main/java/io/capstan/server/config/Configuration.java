@@ -23,6 +23,13 @@ public final class Configuration {
         return made;
     }
 
+    Configuration withDefault(Setting<?> setting, String value) {
+        Configuration more = of(List.copyOf(given.values()));
+        more.given.putIfAbsent(
+                setting.key(), new RawValue(setting.key(), value, new ConfigSource.Default()));
+        return more;
+    }
+
     /// The value, or the default; empty if there is neither.
     public <T> Optional<T> find(Setting<T> setting) {
         RawValue said = given.get(setting.key());

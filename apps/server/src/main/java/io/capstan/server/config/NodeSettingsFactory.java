@@ -29,6 +29,17 @@ public final class NodeSettingsFactory {
 
     private NodeSettingsFactory() {}
 
+    /// Without a name and other nodes, a node that only this machine can reach is a cluster of its
+    /// own. Elsewhere that would hide a missing file of settings.
+    public static Configuration aloneUnlessNamed(Configuration given) {
+        String address = given.of(NodeSchema.ADVERTISE);
+        if (given.find(NodeSchema.NAME).isPresent()
+                || given.find(NodeSchema.JOIN).isPresent()
+                || !EndpointType.host(address).matches("localhost|127(\\.\\d+){3}|\\[?::1]?"))
+            return given;
+        return given.withDefault(NodeSchema.NAME, "local").withDefault(NodeSchema.JOIN, address);
+    }
+
     /// A required setting that has no value; empty if there is none.
     public static Optional<ConfigError> missing(Configuration given) {
         Setting<String> name = NodeSchema.NAME;
