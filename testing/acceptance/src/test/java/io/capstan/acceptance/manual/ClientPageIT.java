@@ -31,7 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compiles and runs the program in `docs/use/client.md`, and compares its output with the page.
+/// Compiles and runs the program in `docs/use/client.md`, and compares its output with the page. It
+/// also runs the pages that begin with Java.
 class ClientPageIT {
     private static final Pattern PROGRAM = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
     private static final Pattern OUTPUT = Pattern.compile("(?ms)^```text\\n(.*?)^```$");
@@ -81,7 +82,62 @@ class ClientPageIT {
     @Test
     void theProgramOnThePagePrintsWhatThePageShows() throws Exception {
         compile("Carts", block(PROGRAM));
-        assertThat(printed()).isEqualTo(withoutNumbers(block(OUTPUT)));
+        assertThat(withoutNumbers(printed("Carts"))).isEqualTo(withoutNumbers(block(OUTPUT)));
+    }
+
+    @Test
+    void theFirstExampleOfTransactionsMovesTheMoney() throws Exception {
+        assertThat(run(List.of("table", "create", "accounts", "--shards", "1")).code()).isZero();
+        assertThat(
+                        printedBy(
+                                "transactions",
+                                """
+                                Bytes ALICE = Bytes.utf8("alice"), BOB = Bytes.utf8("bob");
+                                for (Bytes name : List.of(ALICE, BOB)) client.table("accounts").put(name, Bytes.ofLong(30));
+                                %s
+                                System.out.print(accounts.get(BOB).orElseThrow().value().longAt(0));
+                                """))
+                .isEqualTo("40");
+    }
+
+    @Test
+    void theFirstExampleOfFeedsPrintsARow() throws Exception {
+        assertThat(run(List.of("table", "create", "orders", "--shards", "1")).code()).isZero();
+        assertThat(run(List.of("kv", "put", "salt", "two", "--table", "orders")).code()).isZero();
+        assertThat(printedBy("feeds", "Path file = Path.of(\"" + folder + "/cursor\"); %s"))
+                .contains("salt is now");
+    }
+
+    /// Runs the page's first Java block in the place of `%s`. An endless loop makes two rounds.
+    private static String printedBy(String page, String around) throws Exception {
+        String example =
+                PROGRAM.matcher(
+                                Files.readString(
+                                        RepositoryRoot.path().resolve("docs/use/" + page + ".md")))
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group(1)
+                        .replace("while (true)", "for (int round = 0; round < 2; round++)");
+        compile(
+                page,
+                """
+                import io.capstan.client.net.*;
+                import io.capstan.core.*;
+                import io.capstan.core.feed.*;
+                import io.capstan.core.request.*;
+                import java.nio.file.*;
+                import java.time.*;
+                import java.util.*;
+
+                public class %s {
+                    public static void main(String[] nodes) throws Exception {
+                        try (CapstanClient client = CapstanClient.builder().contact(nodes[0]).build()) { %s }
+                    }
+                }
+                """
+                        .formatted(page, around.replace("%s", example)));
+        return printed(page);
     }
 
     @Test
@@ -113,18 +169,17 @@ class ClientPageIT {
         assertThat(compiled).as(program).isZero();
     }
 
-    /// The program's output with its numbers masked.
-    private static String printed() throws Exception {
+    private static String printed(String program) throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream before = System.out;
         try (URLClassLoader loader = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
             System.setOut(new PrintStream(bytes, true, StandardCharsets.UTF_8));
-            Method main = loader.loadClass("Carts").getMethod("main", String[].class);
+            Method main = loader.loadClass(program).getMethod("main", String[].class);
             main.invoke(null, (Object) addresses().toArray(String[]::new));
         } finally {
             System.setOut(before);
         }
-        return withoutNumbers(bytes.toString(StandardCharsets.UTF_8));
+        return bytes.toString(StandardCharsets.UTF_8);
     }
 
     private static String withoutNumbers(String text) {

@@ -36,6 +36,14 @@ public final class NodeProcess implements AutoCloseable {
         return run(folder, name, "", words);
     }
 
+    /// Runs these words of `capstan` with `folder` as the working folder.
+    public static NodeProcess in(Path folder, List<String> words) throws IOException {
+        return new NodeProcess(
+                builder(words, folder.resolve("err")).directory(folder.toFile()).start(),
+                folder.resolve("err"),
+                "ready");
+    }
+
     /// The expected first line says that the demo is ready.
     static NodeProcess demo(Path folder, String... options) throws IOException {
         List<String> words = new ArrayList<>(List.of("demo", "--port", "0"));
@@ -45,6 +53,11 @@ public final class NodeProcess implements AutoCloseable {
 
     private static NodeProcess run(Path folder, String name, String awaited, List<String> words)
             throws IOException {
+        Path errors = folder.resolve(name + ".err");
+        return new NodeProcess(builder(words, errors).start(), errors, awaited);
+    }
+
+    private static ProcessBuilder builder(List<String> words, Path errors) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -59,11 +72,8 @@ public final class NodeProcess implements AutoCloseable {
                                 System.getProperty("java.class.path"),
                                 "io.capstan.cli.Capstan"));
         command.addAll(words);
-        Path errors = folder.resolve(name + ".err");
-        ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
-        return new NodeProcess(builder.start(), errors, awaited);
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
     }
 
     private static String readLine(Process process, String awaited) {
