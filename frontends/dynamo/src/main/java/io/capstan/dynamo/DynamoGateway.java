@@ -1,12 +1,12 @@
 package io.capstan.dynamo;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.dynamo.api.ApiOperation;
 import io.capstan.dynamo.api.Backend;
 import io.capstan.dynamo.api.Call;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.RequestMemory;
 import io.capstan.dynamo.store.Sweeper;
 import io.capstan.dynamo.value.ApiException;
@@ -154,12 +154,12 @@ public final class DynamoGateway implements Gateway.OverHttp {
         }
         long startNanos = node.loop().monotonicNanos();
         var memory = new RequestMemory(node.memory().openAccount());
-        Deferred<Input> input =
-                Deferred.from(() -> {
+        Promise<Input> input =
+                Promise.from(() -> {
                     memory.holdRequest(body);
                     return body.length() <= LOOP_BYTES
-                            ? Deferred.of(parse(operation, body))
-                            : Deferred.offload(node.loop(), () -> parse(operation, body));
+                            ? Promise.of(parse(operation, body))
+                            : node.loop().offload(() -> parse(operation, body));
                 });
         input.then(parsed ->
                         operation
@@ -255,7 +255,7 @@ public final class DynamoGateway implements Gateway.OverHttp {
                 };
         Consumer<RuntimeException> fail =
                 defect -> respond(exchange, 500, errorOf(defect).body(), printed);
-        Runnable onLoop = () -> Deferred.of(answer).map(JsonText::print).whenDone(send, fail);
+        Runnable onLoop = () -> Promise.of(answer).map(JsonText::print).whenDone(send, fail);
         if (bytesLeft(answer, LOOP_BYTES) >= 0) onLoop.run();
         else
             node.loop()

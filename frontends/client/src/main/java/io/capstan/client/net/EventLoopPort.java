@@ -1,8 +1,8 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
 import io.capstan.client.Requester;
-import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionPort;
 import io.capstan.core.request.Outcome;
@@ -72,12 +72,13 @@ final class EventLoopPort implements TransactionPort {
         }
     }
 
-    synchronized <T> CompletionStage<T> start(Supplier<AsyncResult<T>> step) {
+    synchronized <T> CompletionStage<T> start(Supplier<Promise<T>> step) {
         stepTrace = connection.callerTrace();
         CompletableFuture<T> future = connection.runtime().newFuture();
-        AsyncResult.from(step)
+        Promise.from(step)
                 .whenDone(
                         future::complete,
+                        TransactionFailure.class,
                         failure ->
                                 future.completeExceptionally(
                                         CapstanException.of(failure.outcome())));

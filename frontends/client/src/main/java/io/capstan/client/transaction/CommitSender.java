@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
@@ -50,26 +51,26 @@ final class CommitSender {
     }
 
     /// Gives the commit timestamp; that of its snapshot for a transaction that needs no check.
-    AsyncResult<HybridTime> commit() {
+    Promise<HybridTime> commit() {
         TransactionOptions options = requests.options;
         if (!buffer.writesOrLocks() && !(options.linearizable() && buffer.hasReads()))
             return endWithoutCheck();
         if (options.isolation() != Isolation.SNAPSHOT || !reads.hasSnapshot()) return send();
-        return AsyncResult.forEach(buffer.tables(), this::readBlindlyWrittenRows)
+        return Promise.forEach(buffer.tables(), this::readBlindlyWrittenRows)
                 .then(unused -> send());
     }
 
-    private AsyncResult<HybridTime> endWithoutCheck() {
+    private Promise<HybridTime> endWithoutCheck() {
         locks.release(List.of());
         if (!reads.usesCommitWait() || reads.latestRead().equals(HybridTime.ZERO))
-            return AsyncResult.of(reads.snapshot());
+            return Promise.of(reads.snapshot());
         // It may have read a commit that is still waiting, which a later reader must see too.
         parts = List.of(List.of());
-        return AsyncResult.repeat(this::sendPart);
+        return Promise.repeat(this::sendPart);
     }
 
     /// Of two concurrent writers only the first may commit, even if neither has read the row.
-    private AsyncResult<LockedRows> readBlindlyWrittenRows(TableBuffer table) {
+    private Promise<LockedRows> readBlindlyWrittenRows(TableBuffer table) {
         return reads.fetch(
                 table,
                 table.writtenKeys().stream()
@@ -78,7 +79,7 @@ final class CommitSender {
                 Optional.empty());
     }
 
-    private AsyncResult<HybridTime> send() {
+    private Promise<HybridTime> send() {
         buffer.requireAllReads();
         boolean checksAllReads = requests.checksAllReads();
         List<CommitRequest.TablePart> tables = new ArrayList<>();
@@ -86,14 +87,14 @@ final class CommitSender {
             tables.add(
                     new CommitRequest.TablePart(table.table.id(), table.toCommit(checksAllReads)));
         parts = PartSplitter.split(tables, requests.partRows);
-        return AsyncResult.repeat(this::sendPart);
+        return Promise.repeat(this::sendPart);
     }
 
     private boolean isLastPart() {
         return nextPart == parts.size() - 1;
     }
 
-    private AsyncResult<Optional<HybridTime>> sendPart() {
+    private Promise<Optional<HybridTime>> sendPart() {
         after = HybridTime.max(after, reads.latestRead());
         return requests.commit(
                         new CommitRequest(
@@ -108,7 +109,7 @@ final class CommitSender {
                 .then(this::answered);
     }
 
-    private AsyncResult<Optional<HybridTime>> answered(Outcome outcome) {
+    private Promise<Optional<HybridTime>> answered(Outcome outcome) {
         if (!(outcome instanceof Outcome.Done done)) throw failure(outcome);
         if (done.result() instanceof TransactionResult.Aborted aborted)
             return prepareNextAttempt(aborted).map(unused -> Optional.empty());
@@ -116,7 +117,7 @@ final class CommitSender {
             addShards(committed.positions());
             shards.add(done.shard());
             locks.release(shards);
-            return AsyncResult.of(Optional.of(committed.time()));
+            return Promise.of(Optional.of(committed.time()));
         }
         addShards(((TransactionResult.Prepared) done.result()).positions());
         after = HybridTime.max(after, done.stamp());
@@ -125,7 +126,7 @@ final class CommitSender {
         boolean allDecide = protocol == CommitProtocol.THREE_PHASE;
         if (nextPart == 1 || allDecide)
             locks.announceParts(allDecide ? shards : shards.subList(0, 1));
-        return AsyncResult.of(Optional.empty());
+        return Promise.of(Optional.empty());
     }
 
     private void addShards(List<TransactionResult.ShardPosition> positions) {
@@ -152,7 +153,7 @@ final class CommitSender {
 
     /// Waits for locks until the transaction's deadline, for anything else as long as one request
     /// may.
-    private AsyncResult<Nothing> prepareNextAttempt(TransactionResult.Aborted aborted) {
+    private Promise<Nothing> prepareNextAttempt(TransactionResult.Aborted aborted) {
         boolean isLocked = aborted.code() == ErrorCode.ROW_LOCKED;
         long now = requests.port.monotonicNanos();
         if (!isLocked)
@@ -165,10 +166,10 @@ final class CommitSender {
         requests.startNextAttempt();
         shards.clear();
         nextPart = 0;
-        AsyncResult<Nothing> pause = requests.backOff(failures++);
+        Promise<Nothing> pause = requests.backOff(failures++);
         return isLocked
                 ? pause.then(unused ->
-                        AsyncResult.forEach(
+                        Promise.forEach(
                                 buffer.tables(),
                                 table ->
                                         reads.reserve(

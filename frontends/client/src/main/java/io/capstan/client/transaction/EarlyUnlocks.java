@@ -1,5 +1,6 @@
 package io.capstan.client.transaction;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +22,7 @@ final class EarlyUnlocks {
     }
 
     /// Takes back one request for each key.
-    AsyncResult<AsyncResult.Nothing> undo(TableBuffer table, Collection<Bytes> keys) {
+    Promise<Promise.Nothing> undo(TableBuffer table, Collection<Bytes> keys) {
         List<Bytes> unused = new ArrayList<>();
         for (Bytes key : new TreeSet<>(keys)) {
             TableBuffer.LockedRow held = table.locked.get(key);
@@ -31,9 +32,9 @@ final class EarlyUnlocks {
     }
 
     /// Releases the locks that are newer than this [mark][TransactionBuffer#lockMark].
-    AsyncResult<AsyncResult.Nothing> undoSince(long mark) {
-        if (buffer.lockMark() == mark) return AsyncResult.done();
-        return AsyncResult.forEach(
+    Promise<Promise.Nothing> undoSince(long mark) {
+        if (buffer.lockMark() == mark) return Promise.done();
+        return Promise.forEach(
                 buffer.tables(),
                 table -> {
                     List<Bytes> newer = new ArrayList<>();
@@ -46,7 +47,7 @@ final class EarlyUnlocks {
                 });
     }
 
-    private AsyncResult<AsyncResult.Nothing> release(TableBuffer table, List<Bytes> keys) {
+    private Promise<Promise.Nothing> release(TableBuffer table, List<Bytes> keys) {
         keys.removeIf(key -> table.writeOf(key) != null || kept.contains(table, key));
         for (Bytes key : keys) buffer.unlock(table, key);
         return locks.unlock(table.table.id(), keys);

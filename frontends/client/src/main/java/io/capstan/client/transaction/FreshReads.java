@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
@@ -78,12 +79,12 @@ final class FreshReads {
     }
 
     /// Asks the leaders for a time that needs no further checks.
-    AsyncResult<Nothing> settle() {
-        if (!areWanted() || uncertainty.isSettled()) return AsyncResult.done();
+    Promise<Nothing> settle() {
+        if (!areWanted() || uncertainty.isSettled()) return Promise.done();
         return requests.findFreshTime(wanted().tables())
                 .map(reads::done)
                 .then(answer ->
-                        (reads.hasSnapshot() ? moveTo(answer.stamp()) : AsyncResult.done())
+                        (reads.hasSnapshot() ? moveTo(answer.stamp()) : Promise.done())
                                 .map(unused -> {
                                     uncertainty.settle(
                                             ((TransactionResult.FreshTime) answer.result())
@@ -107,7 +108,7 @@ final class FreshReads {
     }
 
     /// Reads without a lock. An exact `time` is that of the snapshot.
-    AsyncResult<Outcome.Done> read(TableEntry table, RowsToRead target, ReadTime time) {
+    Promise<Outcome.Done> read(TableEntry table, RowsToRead target, ReadTime time) {
         TableId id = table.id();
         if (!areWanted() || (uncertainty.isSettled() && isFresh(id))) return send(id, target, time);
         ReadTime checked =
@@ -121,8 +122,8 @@ final class FreshReads {
                     if (asksLeaders() && !uncertainty.isSettled())
                         return settle().then(unused ->
                                 read(table, target, first(id, reads.latestRead())));
-                    if (!rows.changed()) return AsyncResult.of(remember(id, target, answer));
-                    return (time.isExact() ? moveTo(answer.stamp()) : AsyncResult.done())
+                    if (!rows.changed()) return Promise.of(remember(id, target, answer));
+                    return (time.isExact() ? moveTo(answer.stamp()) : Promise.done())
                             .then(unused -> send(id, target, ReadTime.exactly(answer.stamp())))
                             .map(again -> remember(id, target, again));
                 });
@@ -133,23 +134,23 @@ final class FreshReads {
         return answer;
     }
 
-    private AsyncResult<Outcome.Done> send(TableId table, RowsToRead target, ReadTime time) {
+    private Promise<Outcome.Done> send(TableId table, RowsToRead target, ReadTime time) {
         return requests.read(table, new TransactionQuery.Read(target, time, Optional.empty()))
                 .map(reads::done);
     }
 
     /// A settled snapshot moves only for a table that was not known when the leaders were asked.
-    private AsyncResult<Nothing> moveTo(HybridTime time) {
-        if (!time.isAfter(reads.snapshot())) return AsyncResult.done();
+    private Promise<Nothing> moveTo(HybridTime time) {
+        if (!time.isAfter(reads.snapshot())) return Promise.done();
         if (!reads.isReadCommitted()) return reads.moveSnapshot(time);
         if (uncertainty.isSettled()) throw TransactionFailure.staleSnapshot();
-        AsyncResult<Nothing> all = AsyncResult.done();
+        Promise<Nothing> all = Promise.done();
         for (Uncertainty.EarlierRead earlier : uncertainty.reads())
             all = all.together(requireSame(earlier, time));
         return all.then(unused -> reads.moveSnapshot(time));
     }
 
-    private AsyncResult<Nothing> requireSame(Uncertainty.EarlierRead earlier, HybridTime time) {
+    private Promise<Nothing> requireSame(Uncertainty.EarlierRead earlier, HybridTime time) {
         return reads.isSameAt(time, earlier.table(), earlier.asRecheck())
                 .map(isSame -> {
                     if (!isSame) throw TransactionFailure.staleSnapshot();

@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.transaction.TransactionLimits;
@@ -40,8 +41,8 @@ final class KeptRows {
                             + " rows; split it");
     }
 
-    AsyncResult<Nothing> confirm(TransactionReads reads) {
-        return AsyncResult.forEach(
+    Promise<Nothing> confirm(TransactionReads reads) {
+        return Promise.forEach(
                 List.copyOf(keysByTable.entrySet()),
                 kept -> reads.requireKept(kept.getKey().table, kept.getValue()));
     }

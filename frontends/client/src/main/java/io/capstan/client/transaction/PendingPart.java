@@ -1,5 +1,6 @@
 package io.capstan.client.transaction;
 
+import io.capstan.client.Promise;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
@@ -17,7 +18,7 @@ public final class PendingPart {
     private final TableBuffer table;
     private final RowsToRead.Part part;
     private final HybridTime time;
-    private final AsyncResult<Outcome> answer;
+    private final Promise<Outcome> answer;
 
     private PendingPart(
             TransactionRequests requests,
@@ -35,14 +36,14 @@ public final class PendingPart {
     }
 
     /// Without a snapshot, it first reads one row to get one.
-    static AsyncResult<PendingPart> start(
+    static Promise<PendingPart> start(
             TransactionRequests requests,
             TransactionReads reads,
             TableBuffer table,
             RowsToRead.Part part) {
-        AsyncResult<?> snapshot =
+        Promise<?> snapshot =
                 reads.useSnapshot()
-                        ? AsyncResult.done()
+                        ? Promise.done()
                         : reads.page(
                                 table,
                                 new RowsToRead.Page(part.keys(), part.span().from(), 1),
@@ -55,9 +56,9 @@ public final class PendingPart {
 
     /// Empty if the snapshot has moved since the start. `needsLocks`: only pages can lock a shard.
     /// Only they can check their freshness, too.
-    AsyncResult<Optional<PartRead>> take(boolean needsLocks) {
+    Promise<Optional<PartRead>> take(boolean needsLocks) {
         if (!reads.useSnapshot() || !reads.snapshot().equals(time))
-            return AsyncResult.of(Optional.empty());
+            return Promise.of(Optional.empty());
         return answer.map(outcome ->
                 Optional.of(
                         needsLocks || isTooEarly(outcome) || !reads.fresh.isFresh(table.table.id())

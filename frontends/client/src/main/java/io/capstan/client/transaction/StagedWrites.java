@@ -1,5 +1,6 @@
 package io.capstan.client.transaction;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
@@ -28,9 +29,8 @@ import java.util.TreeSet;
 record StagedWrites(
         TransactionRequests requests, TransactionBuffer buffer, TransactionReads reads) {
     /// `rows`: those of the keys, without the staged writes.
-    AsyncResult<Map<Bytes, Row>> over(
-            TableBuffer table, Collection<Bytes> keys, Map<Bytes, Row> rows) {
-        if (table.staged == null) return AsyncResult.of(rows);
+    Promise<Map<Bytes, Row>> over(TableBuffer table, Collection<Bytes> keys, Map<Bytes, Row> rows) {
+        if (table.staged == null) return Promise.of(rows);
         List<Bytes> unbuffered = keys.stream().filter(key -> table.writeOf(key) == null).toList();
         return fetch(table, unbuffered, table.staged.shown, buffer.numbers.exceptShown())
                 .map(writes -> {
@@ -41,20 +41,20 @@ record StagedWrites(
     }
 
     /// The hidden writes of these keys; empty for a deletion.
-    AsyncResult<Map<Bytes, Optional<Row>>> hidden(TableBuffer table, Collection<Bytes> keys) {
+    Promise<Map<Bytes, Optional<Row>>> hidden(TableBuffer table, Collection<Bytes> keys) {
         return table.staged == null
-                ? AsyncResult.of(Collections.emptyMap())
+                ? Promise.of(Collections.emptyMap())
                 : fetch(table, keys, table.staged.hidden, buffer.numbers.exceptHidden());
     }
 
-    private AsyncResult<Map<Bytes, Optional<Row>>> fetch(
+    private Promise<Map<Bytes, Optional<Row>>> fetch(
             TableBuffer table, Collection<Bytes> keys, KeyCover cover, NumberRanges excluded) {
         Map<Bytes, Optional<Row>> found = new LinkedHashMap<>();
         TreeSet<Bytes> missing = new TreeSet<>();
         for (Bytes key : keys) if (cover.contains(table.routingKey(key))) missing.add(key);
-        return AsyncResult.repeat(() ->
+        return Promise.repeat(() ->
                 missing.isEmpty()
-                        ? AsyncResult.of(Optional.of(found))
+                        ? Promise.of(Optional.of(found))
                         : read(
                                         table,
                                         new RowsToRead.Keys(TransactionReads.takeBatch(missing)),
@@ -67,11 +67,11 @@ record StagedWrites(
     }
 
     /// `page`: the answer to `asked`, without the staged writes.
-    AsyncResult<ScanPage> over(TableBuffer table, RowsToRead.Page asked, ScanPage page) {
+    Promise<ScanPage> over(TableBuffer table, RowsToRead.Page asked, ScanPage page) {
         boolean isOrdered = table.table.policy().partitioning() == Partitioning.RANGE;
         Bytes end = isOrdered && page.more().isEmpty() ? asked.keys().until() : page.more();
         if (table.staged == null || !table.staged.shown.overlaps(new KeyRange(asked.start(), end)))
-            return AsyncResult.of(page);
+            return Promise.of(page);
         KeyRange keys = isOrdered ? new KeyRange(asked.keys().from(), end) : asked.keys();
         return read(
                         table,
@@ -114,8 +114,7 @@ record StagedWrites(
     }
 
     /// The time makes the leader apply the last step of staging first.
-    private AsyncResult<RowsRead> read(
-            TableBuffer table, RowsToRead target, NumberRanges excluded) {
+    private Promise<RowsRead> read(TableBuffer table, RowsToRead target, NumberRanges excluded) {
         return requests.read(
                         table.table.id(),
                         new TransactionQuery.Read(

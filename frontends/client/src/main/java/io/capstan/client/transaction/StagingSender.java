@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
@@ -61,10 +62,10 @@ final class StagingSender {
     }
 
     /// Stages the buffer, and after it the `hidden` writes to this table.
-    AsyncResult<Nothing> stage(TableBuffer table, List<Mutation> hidden) {
+    Promise<Nothing> stage(TableBuffer table, List<Mutation> hidden) {
         StagingParts parts = emptyBuffer();
         if (!hidden.isEmpty()) parts.addHidden(table, hidden);
-        return AsyncResult.forEach(parts.take(false), this::send);
+        return Promise.forEach(parts.take(false), this::send);
     }
 
     private StagingParts emptyBuffer() {
@@ -72,12 +73,12 @@ final class StagingSender {
         return new StagingParts(buffer, requests, stepRows, !hasStaged());
     }
 
-    AsyncResult<HybridTime> commit(CommitProtocol protocol) {
+    Promise<HybridTime> commit(CommitProtocol protocol) {
         if (protocol != CommitProtocol.TWO_PHASE)
             throw new TransactionFailure(
                     ErrorCode.MALFORMED,
                     "the transaction has staged its writes at the shards, which only commit=2pc can commit; it was rolled back. Choose the protocol before the first write");
-        return AsyncResult.forEach(emptyBuffer().take(true), this::send)
+        return Promise.forEach(emptyBuffer().take(true), this::send)
                 .then(unused ->
                         step(List.of(), new Staging.Seal(buffer.numbers.undone(), stepRows)))
                 .map(this::requireStaged)
@@ -85,28 +86,28 @@ final class StagingSender {
                 .map(this::committed);
     }
 
-    private AsyncResult<Nothing> send(StagingParts.Part part) {
+    private Promise<Nothing> send(StagingParts.Part part) {
         return readBlindlyWrittenRows(part)
                 .then(unused -> {
                     ReadWriteSet rows = part.rows.build();
                     List<CommitRequest.TablePart> tables =
                             List.of(new CommitRequest.TablePart(part.table.table.id(), rows));
                     Staging add = new Staging.Add(part.numbers);
-                    return AsyncResult.repeat(() ->
+                    return Promise.repeat(() ->
                             step(tables, add)
                                     .then(result ->
                                             isLocked(result)
                                                     ? awaitLocks(part.table, rows)
                                                             .map(locked -> Optional.empty())
-                                                    : AsyncResult.of(
+                                                    : Promise.of(
                                                             Optional.of(requireStaged(result)))));
                 });
     }
 
     /// Of two concurrent writers only the first may commit, even if neither has read the row.
-    private AsyncResult<Nothing> readBlindlyWrittenRows(StagingParts.Part part) {
+    private Promise<Nothing> readBlindlyWrittenRows(StagingParts.Part part) {
         if (requests.options.isolation() != Isolation.SNAPSHOT || !reads.hasSnapshot())
-            return AsyncResult.done();
+            return Promise.done();
         return reads.fetch(part.table, part.unread, Optional.empty())
                 .map(unused -> {
                     for (Bytes key : part.unread)
@@ -124,14 +125,14 @@ final class StagingSender {
                 && aborted.code() == ErrorCode.ROW_LOCKED;
     }
 
-    private AsyncResult<Nothing> awaitLocks(TableBuffer table, ReadWriteSet rows) {
+    private Promise<Nothing> awaitLocks(TableBuffer table, ReadWriteSet rows) {
         return requests.backOff(1)
                 .then(unused ->
                         reads.reserve(
                                 table.table, rows.writes().stream().map(Mutation::key).toList()));
     }
 
-    private AsyncResult<Result> step(List<CommitRequest.TablePart> tables, Staging staging) {
+    private Promise<Result> step(List<CommitRequest.TablePart> tables, Staging staging) {
         if (locks.isReleased())
             throw new TransactionFailure(
                     ErrorCode.TRANSACTION_ENDED,

@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.transaction.TransactionReads.Locking;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
@@ -62,7 +63,7 @@ public final class TransactionCore {
     private List<TableBuffer> previousRun;
     private boolean busy;
     private boolean committing;
-    private AsyncResult<Nothing> released = AsyncResult.done();
+    private Promise<Nothing> released = Promise.done();
 
     /// What further steps fail with; null while the transaction is open.
     private @Nullable TransactionFailure ended;
@@ -97,7 +98,7 @@ public final class TransactionCore {
     }
 
     /// Begins the next run once this one has released its locks.
-    public AsyncResult<TransactionCore> nextRun() {
+    public Promise<TransactionCore> nextRun() {
         Invariant.check(
                 ended != null && ended.isRetryable(), "transaction %s cannot run again", id());
         return released.map(unused -> {
@@ -124,7 +125,7 @@ public final class TransactionCore {
     }
 
     /// Finds that out now.
-    public AsyncResult<Nothing> settleSnapshot() {
+    public Promise<Nothing> settleSnapshot() {
         return step(reads.fresh::settle);
     }
 
@@ -146,7 +147,7 @@ public final class TransactionCore {
     }
 
     /// The transaction's own writes over the rows of that snapshot, whatever it has locked since.
-    public AsyncResult<Map<Bytes, Row>> getAt(
+    public Promise<Map<Bytes, Row>> getAt(
             HeldSnapshot held, TableEntry entry, Collection<Bytes> keys) {
         if (held.time.equals(HybridTime.ZERO)) return get(entry, keys);
         return readStep(
@@ -204,7 +205,7 @@ public final class TransactionCore {
     }
 
     /// The rows of those keys that have one.
-    public AsyncResult<Map<Bytes, Row>> get(TableEntry entry, Collection<Bytes> keys) {
+    public Promise<Map<Bytes, Row>> get(TableEntry entry, Collection<Bytes> keys) {
         return readStep(
                 true,
                 () -> {
@@ -218,7 +219,7 @@ public final class TransactionCore {
     }
 
     /// Locks the keys, whether they have rows or not, until the transaction ends.
-    public AsyncResult<LockedRows> lock(
+    public Promise<LockedRows> lock(
             TableEntry entry, Collection<Bytes> keys, LockMode mode, WaitPolicy policy) {
         return readStep(
                 true,
@@ -253,7 +254,7 @@ public final class TransactionCore {
 
     /// [#get] for a transaction under READ COMMITTED that holds nothing yet. In the same round trip
     /// it locks `toLock` if that is free, so that a later [#lock] needs no request.
-    public AsyncResult<Map<Bytes, Row>> getAndTryLock(
+    public Promise<Map<Bytes, Row>> getAndTryLock(
             TableEntry entry, Collection<Bytes> keys, Bytes toLock, LockMode mode) {
         return readStep(
                 true,
@@ -261,13 +262,13 @@ public final class TransactionCore {
                     requireWritable();
                     TableBuffer table = buffer.of(entry);
                     return reads.fetch(table, keys, Optional.empty())
-                            .together(AsyncResult.from(() -> reads.tryLock(table, toLock, mode)))
+                            .together(Promise.from(() -> reads.tryLock(table, toLock, mode)))
                             .map(LockedRows::rows);
                 });
     }
 
     /// Gives back the lock of [#getAndTryLock], which must be all that the transaction holds.
-    public AsyncResult<Nothing> unlock() {
+    public Promise<Nothing> unlock() {
         return step(() -> {
             buffer.forgetLocks();
             return locks.releaseAndGoOn();
@@ -276,21 +277,21 @@ public final class TransactionCore {
 
     /// Under READ COMMITTED: locks the key if it is free, so that a later [#lock] needs no request.
     /// Gives whether it has the lock. Not for [LockMode#KEY_SHARED].
-    public AsyncResult<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode) {
+    public Promise<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode) {
         return readStep(
                 true,
                 () -> {
                     requireWritable();
                     TableBuffer table = buffer.of(entry);
                     return table.isLocked(key, mode)
-                            ? AsyncResult.of(true)
+                            ? Promise.of(true)
                             : reads.tryLock(table, key, mode)
                                     .map(unused -> table.isLocked(key, mode));
                 });
     }
 
     /// Takes back one call of [#lock] for each key; see [EarlyUnlocks].
-    public AsyncResult<Nothing> undoLock(TableEntry entry, Collection<Bytes> keys) {
+    public Promise<Nothing> undoLock(TableEntry entry, Collection<Bytes> keys) {
         return step(() -> new EarlyUnlocks(buffer, locks, kept).undo(buffer.of(entry), keys));
     }
 
@@ -299,20 +300,20 @@ public final class TransactionCore {
     }
 
     /// Takes back the locks since this result of [#lockMark].
-    public AsyncResult<Nothing> undoLocksSince(long mark) {
+    public Promise<Nothing> undoLocksSince(long mark) {
         return step(() -> new EarlyUnlocks(buffer, locks, kept).undoSince(mark));
     }
 
     /// Locks a key again, in case its lock has ended with its leader. A conflict if the row has
     /// changed meanwhile; without this only the commit would say so.
-    public AsyncResult<LockedRows> confirmLock(TableEntry entry, Bytes key) {
+    public Promise<LockedRows> confirmLock(TableEntry entry, Bytes key) {
         Locking locking = new Locking(LockMode.EXCLUSIVE, WaitPolicy.WAIT);
         return readStep(
                 true, () -> reads.fetch(buffer.of(entry), List.of(key), Optional.of(locking)));
     }
 
     /// [#confirmLock] for all keys that the transaction has locked in the table.
-    public AsyncResult<Nothing> confirmLocks(TableEntry entry) {
+    public Promise<Nothing> confirmLocks(TableEntry entry) {
         return readStep(true, () -> reads.lockAgain(buffer.of(entry)));
     }
 
@@ -327,7 +328,7 @@ public final class TransactionCore {
 
     /// At most `limit` rows in [from, until), from the `more` of the previous page on. A page is
     /// empty only at the end. `isRequired`: the commit checks the page at every isolation level.
-    public AsyncResult<ScanPage> scan(
+    public Promise<ScanPage> scan(
             TableEntry entry, Bytes from, Bytes until, int limit, Bytes more, boolean isRequired) {
         return readStep(
                 more.isEmpty(),
@@ -338,7 +339,7 @@ public final class TransactionCore {
                                 ErrorCode.MALFORMED,
                                 "the limit of a scan must be at least 1, not " + limit);
                     if (!until.isEmpty() && from.compareTo(until) >= 0)
-                        return AsyncResult.of(new ScanPage(List.of(), Bytes.EMPTY));
+                        return Promise.of(new ScanPage(List.of(), Bytes.EMPTY));
                     ArrayDeque<Bytes> starts =
                             new ArrayDeque<>(
                                     List.of(
@@ -347,7 +348,7 @@ public final class TransactionCore {
                                                                     == Partitioning.RANGE
                                                     ? from
                                                     : more));
-                    return AsyncResult.repeat(() ->
+                    return Promise.repeat(() ->
                             page(
                                             table,
                                             new RowsToRead.Page(
@@ -364,19 +365,18 @@ public final class TransactionCore {
                 });
     }
 
-    private AsyncResult<ScanPage> page(
-            TableBuffer table, RowsToRead.Page asked, boolean isRequired) {
+    private Promise<ScanPage> page(TableBuffer table, RowsToRead.Page asked, boolean isRequired) {
         return reads.page(table, asked, lockingFrom(RUN_THAT_LOCKS_SCANS), isRequired)
                 .then(page -> staged.over(table, asked, page));
     }
 
     /// Asks for a part of a scan without waiting for it. Other steps may follow before it is taken.
-    public AsyncResult<PendingPart> startPart(TableEntry entry, RowsToRead.Part part) {
+    public Promise<PendingPart> startPart(TableEntry entry, RowsToRead.Part part) {
         return readStep(false, () -> PendingPart.start(requests, reads, buffer.of(entry), part));
     }
 
     /// Empty if the part must be started again. If it is declined, [#scan] must read its range.
-    public AsyncResult<Optional<TransactionResult.PartRead>> takePart(PendingPart part) {
+    public Promise<Optional<TransactionResult.PartRead>> takePart(PendingPart part) {
         return readStep(false, () -> part.take(run >= RUN_THAT_LOCKS_SCANS));
     }
 
@@ -403,16 +403,16 @@ public final class TransactionCore {
     /// Moves the buffer to the shards, in steps of at most `stepRows`. Then it adds the `hidden`
     /// writes, which reads and locks do not see before [#showHidden]. A failure ends the
     /// transaction.
-    public AsyncResult<Nothing> stage(TableEntry entry, List<Mutation> hidden, int stepRows) {
+    public Promise<Nothing> stage(TableEntry entry, List<Mutation> hidden, int stepRows) {
         return step(() -> {
             requireWritable();
             if (staging == null)
                 staging = new StagingSender(requests, buffer, locks, reads, stepRows);
             StagingSender sender = staging;
-            AsyncResult<Nothing> result =
-                    AsyncResult.from(() -> sender.stage(buffer.of(entry), hidden));
+            Promise<Nothing> result = Promise.from(() -> sender.stage(buffer.of(entry), hidden));
             result.whenDone(
                     unused -> {},
+                    TransactionFailure.class,
                     failure ->
                             end(
                                     alreadyEnded(
@@ -422,7 +422,7 @@ public final class TransactionCore {
     }
 
     /// The hidden writes of those keys that have one; empty for a deletion.
-    public AsyncResult<Map<Bytes, Optional<Row>>> hiddenWrites(
+    public Promise<Map<Bytes, Optional<Row>>> hiddenWrites(
             TableEntry entry, Collection<Bytes> keys) {
         return step(() -> staged.hidden(buffer.of(entry), keys));
     }
@@ -475,11 +475,11 @@ public final class TransactionCore {
     }
 
     /// Ends the transaction, whatever the result. Gives the commit timestamp.
-    public AsyncResult<HybridTime> commit() {
+    public Promise<HybridTime> commit() {
         return commit(CommitProtocol.TWO_PHASE);
     }
 
-    public AsyncResult<HybridTime> commit(CommitProtocol protocol) {
+    public Promise<HybridTime> commit(CommitProtocol protocol) {
         return step(() -> {
             committing = true;
             return (kept.isEmpty()
@@ -492,7 +492,7 @@ public final class TransactionCore {
         });
     }
 
-    private AsyncResult<HybridTime> send(CommitProtocol protocol) {
+    private Promise<HybridTime> send(CommitProtocol protocol) {
         return staging != null && staging.hasStaged()
                 ? staging.commit(protocol)
                 : new CommitSender(requests, buffer, locks, reads, protocol).commit();
@@ -504,7 +504,7 @@ public final class TransactionCore {
     }
 
     /// Completes when the leaders have released the locks of a transaction that has ended.
-    public AsyncResult<Nothing> locksReleased() {
+    public Promise<Nothing> locksReleased() {
         return released;
     }
 
@@ -520,29 +520,30 @@ public final class TransactionCore {
         released = locks.release(List.of());
     }
 
-    private <T> AsyncResult<T> readStep(boolean startsStatement, Supplier<AsyncResult<T>> read) {
+    private <T> Promise<T> readStep(boolean startsStatement, Supplier<Promise<T>> read) {
         return step(() -> {
             if (startsStatement && !reads.hasStatements) reads.beginStatement();
             if (previousRun.isEmpty()) return read.get();
             List<TableBuffer> toReserve = previousRun;
             previousRun = List.of();
-            return AsyncResult.forEach(
+            return Promise.forEach(
                             toReserve, table -> reads.reserve(table.table, table.writtenKeys()))
                     .then(unused -> read.get());
         });
     }
 
-    private <T> AsyncResult<T> step(Supplier<AsyncResult<T>> step) {
-        return AsyncResult.from(() -> {
+    private <T> Promise<T> step(Supplier<Promise<T>> step) {
+        return Promise.from(() -> {
             requireReady();
             busy = true;
-            AsyncResult<T> result = new AsyncResult<>();
-            AsyncResult.from(step)
+            Promise<T> result = new Promise<>();
+            Promise.from(step)
                     .whenDone(
                             value -> {
                                 busy = false;
                                 result.complete(value);
                             },
+                            TransactionFailure.class,
                             failure -> {
                                 busy = false;
                                 result.fail(failed(failure));

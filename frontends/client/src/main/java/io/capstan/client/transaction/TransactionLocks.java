@@ -1,5 +1,6 @@
 package io.capstan.client.transaction;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -92,7 +93,7 @@ final class TransactionLocks {
     }
 
     /// Locks and reads the target; the outcome is never a pending lock.
-    AsyncResult<Outcome> lock(
+    Promise<Outcome> lock(
             TableId table,
             RowsToRead target,
             ReadTime time,
@@ -100,7 +101,7 @@ final class TransactionLocks {
             WaitPolicy policy,
             HybridTime snapshot) {
         pollMillis = shards.isEmpty() ? MAX_POLL_MILLIS : FIRST_POLL_MILLIS;
-        return AsyncResult.repeat(() ->
+        return Promise.repeat(() ->
                 requests.read(
                                 table,
                                 new TransactionQuery.Read(
@@ -116,7 +117,7 @@ final class TransactionLocks {
                         .then(outcome -> answered(table, outcome)));
     }
 
-    private AsyncResult<Optional<Outcome>> answered(TableId table, Outcome outcome) {
+    private Promise<Optional<Outcome>> answered(TableId table, Outcome outcome) {
         Result result = outcome instanceof Outcome.Done done ? done.result() : null;
         if (result instanceof TransactionResult.LockPending pending) {
             pending.shards().forEach(shard -> lockedIn(table, shard));
@@ -125,7 +126,7 @@ final class TransactionLocks {
         if (result instanceof TransactionResult.RowsRead read)
             read.positions().forEach(each -> lockedIn(table, each.shard()));
         endWait();
-        return AsyncResult.of(Optional.of(outcome));
+        return Promise.of(Optional.of(outcome));
     }
 
     private void lockedIn(TableId table, ShardId shard) {
@@ -133,7 +134,7 @@ final class TransactionLocks {
         renewIn(shard);
     }
 
-    private AsyncResult<AsyncResult.Nothing> keepWaiting(TransactionResult.LockPending pending) {
+    private Promise<Promise.Nothing> keepWaiting(TransactionResult.LockPending pending) {
         Attempt self = requests.attempt();
         if (pending.blockers().contains(self)
                 || (group != null && group.hasOtherAmong(pending.blockers(), this)))
@@ -150,12 +151,12 @@ final class TransactionLocks {
         pollMillis = Math.min(MAX_POLL_MILLIS, pollMillis * 3 / 2);
         ownBlockers = pending.blockers();
         report();
-        return AsyncResult.done();
+        return Promise.done();
     }
 
     /// A member of a group asks once more: only a queue may be in its way, or the cycle may run
     /// through a lock that was just released.
-    private AsyncResult<AsyncResult.Nothing> deadlocked(TransactionResult.LockPending pending) {
+    private Promise<Promise.Nothing> deadlocked(TransactionResult.LockPending pending) {
         if (group == null || (deadlockedAt != null && deadlockedAt.equals(pending.key())))
             throw giveUp(
                     pending,
@@ -252,7 +253,7 @@ final class TransactionLocks {
     }
 
     /// Releases all locks, except in shards where a commit has done so.
-    AsyncResult<AsyncResult.Nothing> release(List<ShardId> committedShards) {
+    Promise<Promise.Nothing> release(List<ShardId> committedShards) {
         released = true;
         if (renewing && group != null) group.remove(this);
         committedShards.forEach(shards::remove);
@@ -260,20 +261,20 @@ final class TransactionLocks {
     }
 
     /// Later locks belong to the next attempt, so that a late release leaves them alone.
-    AsyncResult<AsyncResult.Nothing> releaseAndGoOn() {
-        AsyncResult<AsyncResult.Nothing> result = releaseShards();
+    Promise<Promise.Nothing> releaseAndGoOn() {
+        Promise<Promise.Nothing> result = releaseShards();
         requests.startNextAttempt();
         return result;
     }
 
     /// A leader that does not hear of it keeps these locks until the transaction ends.
-    AsyncResult<AsyncResult.Nothing> unlock(TableId table, Collection<Bytes> keys) {
+    Promise<Promise.Nothing> unlock(TableId table, Collection<Bytes> keys) {
         List<ShardId> its =
                 shards.stream().filter(shard -> table.equals(tables.get(shard))).toList();
         TreeSet<Bytes> rest = new TreeSet<>(keys);
-        return AsyncResult.repeat(() ->
+        return Promise.repeat(() ->
                 rest.isEmpty()
-                        ? AsyncResult.of(Optional.of(AsyncResult.Nothing.NOTHING))
+                        ? Promise.of(Optional.of(Promise.Nothing.NOTHING))
                         : tellAll(
                                         its,
                                         new TransactionQuery.UnlockKeys(
@@ -282,16 +283,16 @@ final class TransactionLocks {
                                 .map(unused -> Optional.empty()));
     }
 
-    private AsyncResult<AsyncResult.Nothing> releaseShards() {
-        if (shards.isEmpty()) return AsyncResult.done();
+    private Promise<Promise.Nothing> releaseShards() {
+        if (shards.isEmpty()) return Promise.done();
         List<ShardId> all = List.copyOf(shards);
         shards.clear();
         return tellAll(all, new TransactionQuery.ReleaseLocks(requests.attempt()));
     }
 
-    private AsyncResult<AsyncResult.Nothing> tellAll(List<ShardId> some, TransactionQuery message) {
-        if (some.isEmpty()) return AsyncResult.done();
-        AsyncResult<AsyncResult.Nothing> result = new AsyncResult<>();
+    private Promise<Promise.Nothing> tellAll(List<ShardId> some, TransactionQuery message) {
+        if (some.isEmpty()) return Promise.done();
+        Promise<Promise.Nothing> result = new Promise<>();
         Set<ShardId> unanswered = new TreeSet<>(some);
         for (ShardId shard : some)
             requests.tellLeader(
@@ -299,7 +300,7 @@ final class TransactionLocks {
                     message,
                     () -> {
                         if (unanswered.remove(shard) && unanswered.isEmpty())
-                            result.complete(AsyncResult.Nothing.NOTHING);
+                            result.complete(Promise.Nothing.NOTHING);
                     });
         return result;
     }

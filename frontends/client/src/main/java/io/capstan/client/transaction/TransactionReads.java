@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
@@ -138,12 +139,11 @@ final class TransactionReads {
     }
 
     /// The committed rows of these keys at that time. No commit checks them.
-    AsyncResult<Map<Bytes, Row>> fetchAt(
-            HybridTime time, TableBuffer table, Collection<Bytes> keys) {
+    Promise<Map<Bytes, Row>> fetchAt(HybridTime time, TableBuffer table, Collection<Bytes> keys) {
         Map<Bytes, Row> found = new LinkedHashMap<>();
         TreeSet<Bytes> missing = new TreeSet<>(keys);
-        return AsyncResult.repeat(() -> {
-            if (missing.isEmpty()) return AsyncResult.of(Optional.of(found));
+        return Promise.repeat(() -> {
+            if (missing.isEmpty()) return Promise.of(Optional.of(found));
             TransactionQuery.Read query =
                     new TransactionQuery.Read(
                             new RowsToRead.Keys(takeBatch(missing)),
@@ -184,12 +184,12 @@ final class TransactionReads {
     }
 
     /// The committed rows of these keys, in as many requests as they need.
-    AsyncResult<LockedRows> fetch(
+    Promise<LockedRows> fetch(
             TableBuffer table, Collection<Bytes> keys, Optional<Locking> locking) {
         LockedRows found = new LockedRows(new LinkedHashMap<>(), new ArrayList<>());
-        if (keys.isEmpty()) return AsyncResult.of(found);
+        if (keys.isEmpty()) return Promise.of(found);
         TreeSet<Bytes> missing = new TreeSet<>(keys);
-        return AsyncResult.repeat(() -> {
+        return Promise.repeat(() -> {
             List<Bytes> asked = takeBatch(missing);
             return read(
                             table,
@@ -209,11 +209,11 @@ final class TransactionReads {
     }
 
     /// Takes each lock in the table again, in the mode that it has.
-    AsyncResult<Nothing> lockAgain(TableBuffer table) {
+    Promise<Nothing> lockAgain(TableBuffer table) {
         Map<LockMode, List<Bytes>> keys = new TreeMap<>();
         table.locked.forEach((key, held) ->
                 keys.computeIfAbsent(held.mode(), unused -> new ArrayList<>()).add(key));
-        return AsyncResult.forEach(
+        return Promise.forEach(
                 List.copyOf(keys.entrySet()),
                 same ->
                         fetch(
@@ -243,11 +243,11 @@ final class TransactionReads {
     }
 
     /// Locks keys for writing without reading them, so that a commit need not compete for them.
-    AsyncResult<Nothing> reserve(TableEntry table, List<Bytes> keys) {
+    Promise<Nothing> reserve(TableEntry table, List<Bytes> keys) {
         TreeSet<Bytes> missing = new TreeSet<>(keys);
-        return AsyncResult.repeat(() ->
+        return Promise.repeat(() ->
                 missing.isEmpty()
-                        ? AsyncResult.of(Optional.of(Nothing.NOTHING))
+                        ? Promise.of(Optional.of(Nothing.NOTHING))
                         : locks.lock(
                                         table.id(),
                                         new RowsToRead.Keys(takeBatch(missing)),
@@ -260,9 +260,9 @@ final class TransactionReads {
     }
 
     /// See [KeptRows]. It takes the keys out of the set.
-    AsyncResult<Nothing> requireKept(TableEntry table, SortedSet<Bytes> keys) {
-        return AsyncResult.repeat(() -> {
-            if (keys.isEmpty()) return AsyncResult.of(Optional.of(Nothing.NOTHING));
+    Promise<Nothing> requireKept(TableEntry table, SortedSet<Bytes> keys) {
+        return Promise.repeat(() -> {
+            if (keys.isEmpty()) return Promise.of(Optional.of(Nothing.NOTHING));
             List<Bytes> asked = takeBatch(keys);
             return locks.lock(
                             table.id(),
@@ -283,7 +283,7 @@ final class TransactionReads {
 
     /// Locks a key unless somebody is in the way. It leaves the snapshot alone, so a read can be
     /// under way at the same time.
-    AsyncResult<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode) {
+    Promise<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode) {
         return locks.lock(
                         table.table.id(),
                         new RowsToRead.Keys(List.of(key)),
@@ -304,7 +304,7 @@ final class TransactionReads {
     }
 
     /// One page of one shard. `isRequired`: the commit checks it at every isolation level.
-    AsyncResult<ScanPage> page(
+    Promise<ScanPage> page(
             TableBuffer table,
             RowsToRead.Page page,
             Optional<Locking> locking,
@@ -324,7 +324,7 @@ final class TransactionReads {
                         table.withWrites(read.rows(), read.page().orElseThrow(), page.limit()));
     }
 
-    private AsyncResult<RowsRead> read(
+    private Promise<RowsRead> read(
             TableBuffer table,
             RowsToRead target,
             Optional<Locking> locking,
@@ -342,7 +342,7 @@ final class TransactionReads {
                         : waits
                                 ? new ReadTime(ReadTime.Choice.LATEST_POSSIBLE, latestRead)
                                 : fresh.first(id, latestRead);
-        AsyncResult<Outcome.Done> answer =
+        Promise<Outcome.Done> answer =
                 locking.isPresent()
                         ? locks.lock(
                                         id,
@@ -364,25 +364,25 @@ final class TransactionReads {
             boolean hasOtherTimes =
                     buffer.hasReads() || (locking.isPresent() && read.positions().size() > 1);
             remember.accept(read);
-            if (keepsSnapshot && keepsStatementSnapshot()) return AsyncResult.of(read);
-            if (keepsSnapshot && !read.changed()) return AsyncResult.of(read);
+            if (keepsSnapshot && keepsStatementSnapshot()) return Promise.of(read);
+            if (keepsSnapshot && !read.changed()) return Promise.of(read);
             snapshot = done.stamp();
             snapshotUsedCommitWait = waits;
             return hasOtherTimes && !isReadCommitted()
                     ? recheck().map(unused -> read)
-                    : AsyncResult.of(read);
+                    : Promise.of(read);
         });
     }
 
     /// Under READ COMMITTED the caller has checked the statement's reads.
-    AsyncResult<Nothing> moveSnapshot(HybridTime later) {
+    Promise<Nothing> moveSnapshot(HybridTime later) {
         snapshot = later;
-        return isReadCommitted() ? AsyncResult.done() : recheck();
+        return isReadCommitted() ? Promise.done() : recheck();
     }
 
     /// Checks that everything read so far is the same in the new snapshot. Whatever prevents that
     /// counts as a conflict, because the transaction cannot go on.
-    private AsyncResult<Nothing> recheck() {
+    private Promise<Nothing> recheck() {
         if (!buffer.remembersAllReads() || buffer.forgotEarlierReads())
             throw new TransactionFailure(
                     ErrorCode.TRANSACTION_CONFLICT,
@@ -391,14 +391,14 @@ final class TransactionReads {
                 buffer.tables().stream()
                         .map(table -> new CommitRequest.TablePart(table.table.id(), table.reads()))
                         .toList();
-        return AsyncResult.forEach(
+        return Promise.forEach(
                 PartSplitter.split(reads, TransactionLimits.MAX_PART_ROWS).stream()
                         .flatMap(List::stream)
                         .toList(),
                 this::recheck);
     }
 
-    private AsyncResult<Nothing> recheck(CommitRequest.TablePart part) {
+    private Promise<Nothing> recheck(CommitRequest.TablePart part) {
         var earlier = new RowsToRead.Recheck(part.rows().keyReads(), part.rows().pageReads());
         return isSameAt(snapshot, part.table(), earlier)
                 .map(isSame -> {
@@ -408,7 +408,7 @@ final class TransactionReads {
     }
 
     /// False also if a shard does not answer.
-    AsyncResult<Boolean> isSameAt(HybridTime time, TableId table, RowsToRead.Recheck earlier) {
+    Promise<Boolean> isSameAt(HybridTime time, TableId table, RowsToRead.Recheck earlier) {
         return requests.read(
                         table,
                         new TransactionQuery.Read(

@@ -1,6 +1,7 @@
 package io.capstan.client.transaction;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.id.ShardId;
@@ -82,7 +83,7 @@ final class TransactionRequests {
                         + "; nothing was written. Use a longer deadline");
     }
 
-    AsyncResult<Outcome> read(TableId table, TransactionQuery.Read read) {
+    Promise<Outcome> read(TableId table, TransactionQuery.Read read) {
         return send(
                 table,
                 options.staleness().isZero()
@@ -91,21 +92,21 @@ final class TransactionRequests {
                 read);
     }
 
-    AsyncResult<Outcome> findFreshTime(List<String> tables) {
+    Promise<Outcome> findFreshTime(List<String> tables) {
         return send(NO_TABLE, Consistency.LINEARIZABLE, new TransactionQuery.FindFreshTime(tables));
     }
 
-    AsyncResult<Outcome> commit(CommitRequest commit) {
+    Promise<Outcome> commit(CommitRequest commit) {
         return send(
                 commit.tables().isEmpty() ? NO_TABLE : commit.tables().getFirst().table(),
                 Consistency.LINEARIZABLE,
                 commit);
     }
 
-    private AsyncResult<Outcome> send(TableId table, Consistency level, Operation operation) {
+    private Promise<Outcome> send(TableId table, Consistency level, Operation operation) {
         Duration remaining = remaining();
         if (remaining.compareTo(LEAST_TIME) < 0) throw expired();
-        AsyncResult<Outcome> result = new AsyncResult<>();
+        Promise<Outcome> result = new Promise<>();
         port.submit(
                 new ClientRequest(
                                 table,
@@ -133,11 +134,11 @@ final class TransactionRequests {
     }
 
     /// A random pause that doubles with each failure, up to a quarter of a second.
-    AsyncResult<AsyncResult.Nothing> backOff(int failures) {
-        AsyncResult<AsyncResult.Nothing> result = new AsyncResult<>();
+    Promise<Promise.Nothing> backOff(int failures) {
+        Promise<Promise.Nothing> result = new Promise<>();
         port.schedule(
                 Duration.ofNanos(random.below(1_000_000L << Math.min(failures, 8))),
-                () -> result.complete(AsyncResult.Nothing.NOTHING));
+                () -> result.complete(Promise.Nothing.NOTHING));
         return result;
     }
 }

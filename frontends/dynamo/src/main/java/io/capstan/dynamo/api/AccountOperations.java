@@ -1,6 +1,6 @@
 package io.capstan.dynamo.api;
 
-import io.capstan.dynamo.store.Deferred;
+import io.capstan.client.Promise;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.json.Json;
@@ -11,8 +11,8 @@ final class AccountOperations {
     private AccountOperations() {}
 
     /// DynamoDB's default quotas. Capstan does not enforce them.
-    static Deferred<Json.Obj> describeLimits() {
-        return Deferred.of(
+    static Promise<Json.Obj> describeLimits() {
+        return Promise.of(
                 new Json.Obj()
                         .put("AccountMaxReadCapacityUnits", 80_000)
                         .put("AccountMaxWriteCapacityUnits", 80_000)
@@ -20,8 +20,8 @@ final class AccountOperations {
                         .put("TableMaxWriteCapacityUnits", 40_000));
     }
 
-    static Deferred<Json.Obj> describeEndpoints(Call call) {
-        return Deferred.of(
+    static Promise<Json.Obj> describeEndpoints(Call call) {
+        return Promise.of(
                 new Json.Obj()
                         .put(
                                 "Endpoints",
@@ -32,7 +32,7 @@ final class AccountOperations {
                                                         .put("CachePeriodInMinutes", 1440)))));
     }
 
-    static Deferred<Json.Obj> describeContinuousBackups(Call call) {
+    static Promise<Json.Obj> describeContinuousBackups(Call call) {
         String name = call.describable(call.input().text("TableName"));
         return call.catalog()
                 .find(name)
@@ -54,7 +54,7 @@ final class AccountOperations {
                 });
     }
 
-    static Deferred<Json.Obj> updateContinuousBackups(Call call) {
+    static Promise<Json.Obj> updateContinuousBackups(Call call) {
         return describeContinuousBackups(call)
                 .map(description -> {
                     if (call.input()
@@ -66,12 +66,12 @@ final class AccountOperations {
                 });
     }
 
-    static Deferred<Json.Obj> describeKinesisDestinations(Call call) {
+    static Promise<Json.Obj> describeKinesisDestinations(Call call) {
         return ofTable(call)
                 .map(answer -> answer.put("KinesisDataStreamDestinations", Json.of(List.of())));
     }
 
-    static Deferred<Json.Obj> describeContributorInsights(Call call) {
+    static Promise<Json.Obj> describeContributorInsights(Call call) {
         return ofTable(call)
                 .map(answer -> {
                     if (call.input().has("IndexName"))
@@ -80,7 +80,7 @@ final class AccountOperations {
                 });
     }
 
-    private static Deferred<Json.Obj> ofTable(Call call) {
+    private static Promise<Json.Obj> ofTable(Call call) {
         return TableOperations.find(call, call.describable(call.input().text("TableName")))
                 .map(table -> new Json.Obj().put("TableName", table.name()));
     }

@@ -1,10 +1,10 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.dynamo.program.ItemWrite;
 import io.capstan.dynamo.request.ItemShapes;
 import io.capstan.dynamo.request.Shape;
 import io.capstan.dynamo.request.TableShapes;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.json.Json;
@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// An operation of the API, as the header `X-Amz-Target` names it.
-public record ApiOperation(String name, Shape shape, Function<Call, Deferred<Json.Obj>> body) {
+public record ApiOperation(String name, Shape shape, Function<Call, Promise<Json.Obj>> body) {
     private static final String ITEMS = "DynamoDB_20120810.";
     private static final String STREAMS = "DynamoDBStreams_20120810.";
 

@@ -1,5 +1,6 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.program.ItemWrite;
@@ -9,7 +10,6 @@ import io.capstan.dynamo.request.Expressions;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.request.ItemShapes;
 import io.capstan.dynamo.request.Shape;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
@@ -46,7 +46,7 @@ final class BatchOperations {
 
     private BatchOperations() {}
 
-    static Deferred<Json.Obj> get(Call call) {
+    static Promise<Json.Obj> get(Call call) {
         Input requests = requests(call, "BatchGetItem");
         Map<String, Expressions> projections = new LinkedHashMap<>();
         Map<String, List<Json>> keys = new LinkedHashMap<>();
@@ -110,7 +110,7 @@ final class BatchOperations {
                 });
     }
 
-    static Deferred<Json.Obj> write(Call call) {
+    static Promise<Json.Obj> write(Call call) {
         Input requests = requests(call, "BatchWriteItem");
         Map<String, List<Json>> writes = new LinkedHashMap<>();
         for (String label : requests.names()) {
@@ -188,12 +188,12 @@ final class BatchOperations {
                     "Too many items requested for the " + operation + " call");
     }
 
-    private static <T> Deferred<List<Attempt<T>>> run(
+    private static <T> Promise<List<Attempt<T>>> run(
             Call call,
             Map<String, List<Json>> sources,
             Privilege privilege,
             Function<Json, ItemWrite> parser,
-            Function<Part, Deferred<T>> step) {
+            Function<Part, Promise<T>> step) {
         List<String> labels = List.copyOf(sources.keySet());
         List<List<ItemWrite>> writes =
                 sources.values().stream().map(each -> each.stream().map(parser).toList()).toList();
@@ -223,25 +223,29 @@ final class BatchOperations {
                                     < parts.size())
                                 throw ApiException.validation(
                                         "Provided list of item keys contains duplicates");
-                            return Deferred.all(
+                            return Promise.all(
                                             parts,
                                             part ->
-                                                    Deferred.from(() -> step.apply(part))
+                                                    Promise.from(() -> step.apply(part))
                                                             .map(result ->
                                                                     new Attempt<T>(
                                                                             part, result, null))
-                                                            .recover(error -> {
-                                                                if (error.type()
-                                                                        == ErrorType.INTERNAL)
-                                                                    throw error;
-                                                                call.catalog()
-                                                                        .forget(
-                                                                                part.table()
-                                                                                        .name());
-                                                                return Deferred.of(
-                                                                        new Attempt<T>(
-                                                                                part, null, error));
-                                                            }))
+                                                            .recover(
+                                                                    ApiException.class,
+                                                                    error -> {
+                                                                        if (error.type()
+                                                                                == ErrorType
+                                                                                        .INTERNAL)
+                                                                            throw error;
+                                                                        call.catalog()
+                                                                                .forget(
+                                                                                        part.table()
+                                                                                                .name());
+                                                                        return Promise.of(
+                                                                                new Attempt<T>(
+                                                                                        part, null,
+                                                                                        error));
+                                                                    }))
                                     .map(attempts -> {
                                         if (attempts.stream()
                                                 .allMatch(attempt -> attempt.error() != null))

@@ -1,11 +1,11 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.program.ItemWrite;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Catalog;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Items;
 import io.capstan.dynamo.store.RequestMemory;
 import io.capstan.dynamo.store.Storage;
@@ -107,7 +107,7 @@ public record Call(
         return parts.group(2);
     }
 
-    <T> Deferred<T> with(String table, Function<Table, Deferred<T>> operation) {
+    <T> Promise<T> with(String table, Function<Table, Promise<T>> operation) {
         return catalog().with(List.of(table), tables -> operation.apply(tables.getFirst()));
     }
 

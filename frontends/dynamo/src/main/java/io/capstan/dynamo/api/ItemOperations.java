@@ -1,5 +1,6 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.expression.Operand;
@@ -10,7 +11,6 @@ import io.capstan.dynamo.program.WriteProgram;
 import io.capstan.dynamo.program.WriteResult;
 import io.capstan.dynamo.request.Expressions;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.value.ApiException;
@@ -25,7 +25,7 @@ final class ItemOperations {
 
     private ItemOperations() {}
 
-    static Deferred<Json.Obj> get(Call call) {
+    static Promise<Json.Obj> get(Call call) {
         Input input = call.input();
         Item key = input.item("Key");
         Expressions expressions = Expressions.of(input, Expressions.Use.GET);
@@ -51,7 +51,7 @@ final class ItemOperations {
         return RowKeys.item(table.rules(), table.rules().key().checked(key));
     }
 
-    static Deferred<Json.Obj> write(Call call, ItemWrite.Kind kind) {
+    static Promise<Json.Obj> write(Call call, ItemWrite.Kind kind) {
         Input input = call.input();
         String returned = input.text("ReturnValues", "NONE");
         if (kind != ItemWrite.Kind.UPDATE

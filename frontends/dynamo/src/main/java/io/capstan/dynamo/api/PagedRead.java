@@ -1,9 +1,10 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.dynamo.program.ReadProgram;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Items;
 import io.capstan.dynamo.store.RequestMemory;
 import io.capstan.dynamo.store.Table;
@@ -103,7 +104,7 @@ final class PagedRead {
 
     /// Adds the items of the range that come after the row `after`, which may be empty. It can be
     /// called for several ranges in turn.
-    Deferred<Deferred.Done> read(KeyRange range, boolean isBackward, Bytes after, long limit) {
+    Promise<Nothing> read(KeyRange range, boolean isBackward, Bytes after, long limit) {
         Bytes[] bounds = {range.from(), range.until()};
         int moving = isBackward ? 1 : 0;
         if (!after.isEmpty())
@@ -111,8 +112,8 @@ final class PagedRead {
                     isBackward
                             ? Collections.min(List.of(after, range.until()))
                             : Collections.max(List.of(RowKeys.after(after), range.from()));
-        return Deferred.until(() -> {
-            if (isFull || bounds[0].compareTo(bounds[1]) >= 0) return Deferred.of(true);
+        return Promise.until(() -> {
+            if (isFull || bounds[0].compareTo(bounds[1]) >= 0) return Promise.of(true);
             int maxRows = (int) Math.min(limit - found.size(), ReadProgram.Range.MAX_ROWS);
             ReadProgram.Range rest =
                     new ReadProgram.Range(

@@ -1,12 +1,12 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.dynamo.request.Expressions;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.request.KeyCondition;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
@@ -36,7 +36,7 @@ final class ReadOperations {
         checkSelect();
     }
 
-    static Deferred<Json.Obj> query(Call call) {
+    static Promise<Json.Obj> query(Call call) {
         Input input = call.input();
         if (!input.has("KeyConditions") && !input.has("KeyConditionExpression"))
             throw ApiException.validation(
@@ -47,7 +47,7 @@ final class ReadOperations {
         return call.with(call.table(Privilege.READ), table -> read.query(table, keys));
     }
 
-    private Deferred<Json.Obj> query(Table table, KeyCondition keys) {
+    private Promise<Json.Obj> query(Table table, KeyCondition keys) {
         SecondaryIndex index = index(table);
         KeyRange range = keys.range(table.rules(), index);
         for (String name : expressions.condition().attributes())
@@ -65,11 +65,11 @@ final class ReadOperations {
             throw ApiException.validation(
                     "The provided starting key does not match the range key predicate");
         boolean isBackward = input.has("ScanIndexForward") && !input.flag("ScanIndexForward");
-        return (range == null ? Deferred.done() : read.read(range, isBackward, after, limit()))
+        return (range == null ? Promise.done() : read.read(range, isBackward, after, limit()))
                 .then(_ -> answerOffLoopIfLarge(table, index, read));
     }
 
-    static Deferred<Json.Obj> scan(Call call) {
+    static Promise<Json.Obj> scan(Call call) {
         Input input = call.input();
         long segment = input.number("Segment", 0);
         long total = input.number("TotalSegments", 1);
@@ -89,7 +89,7 @@ final class ReadOperations {
         return call.with(call.table(Privilege.READ), table -> read.scan(table, segment, total));
     }
 
-    private Deferred<Json.Obj> scan(Table table, long segment, long total) {
+    private Promise<Json.Obj> scan(Table table, long segment, long total) {
         SecondaryIndex index = index(table);
         PagedRead read = pagedRead(table, index);
         KeyRange range =
@@ -191,11 +191,11 @@ final class ReadOperations {
                             + filtered);
     }
 
-    private Deferred<Json.Obj> answerOffLoopIfLarge(
+    private Promise<Json.Obj> answerOffLoopIfLarge(
             Table table, @Nullable SecondaryIndex index, PagedRead read) {
         return read.isLarge()
-                ? Deferred.offload(call.backend().node().loop(), () -> answer(table, index, read))
-                : Deferred.of(answer(table, index, read));
+                ? call.backend().node().loop().offload(() -> answer(table, index, read))
+                : Promise.of(answer(table, index, read));
     }
 
     private Json.Obj answer(Table table, @Nullable SecondaryIndex index, PagedRead read) {

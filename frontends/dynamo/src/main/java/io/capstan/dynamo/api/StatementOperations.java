@@ -1,5 +1,6 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.expression.ItemCondition;
 import io.capstan.dynamo.expression.Operator;
@@ -13,7 +14,6 @@ import io.capstan.dynamo.program.WriteResult;
 import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.request.ItemShapes;
 import io.capstan.dynamo.request.Shape;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.KeySchema;
 import io.capstan.dynamo.value.ApiException;
@@ -47,7 +47,7 @@ final class StatementOperations {
         return call.authorized(statement.table(), Privilege.READ);
     }
 
-    static Deferred<Json.Obj> execute(Call call) {
+    static Promise<Json.Obj> execute(Call call) {
         Statement statement = parse(call.input());
         return call.with(
                 table(call, statement),
@@ -69,7 +69,7 @@ final class StatementOperations {
     }
 
     /// Gives what `RETURNING` asks for.
-    private static Deferred<Optional<Item>> write(
+    private static Promise<Optional<Item>> write(
             Call call, Input input, Statement statement, Table table, Consumption consumption) {
         if (statement instanceof Statement.Exists)
             throw ApiException.validation(
@@ -163,7 +163,7 @@ final class StatementOperations {
     }
 
     /// Each statement fails by itself.
-    static Deferred<Json.Obj> batch(Call call) {
+    static Promise<Json.Obj> batch(Call call) {
         List<Input> inputs = call.input().structures("Statements");
         if (inputs.stream()
                         .map(input ->
@@ -176,16 +176,18 @@ final class StatementOperations {
             throw ApiException.validation(
                     "Read and write requests together in the same batch is not supported.");
         Consumption consumption = new Consumption(call.input());
-        return Deferred.all(
+        return Promise.all(
                         inputs,
                         input ->
-                                Deferred.from(() -> inBatch(call, input, consumption))
-                                        .recover(error -> Deferred.of(batchError(error))))
+                                Promise.from(() -> inBatch(call, input, consumption))
+                                        .recover(
+                                                ApiException.class,
+                                                error -> Promise.of(batchError(error))))
                 .map(responses ->
                         consumption.reportAll(new Json.Obj().put("Responses", Json.of(responses))));
     }
 
-    private static Deferred<Json.Obj> inBatch(Call call, Input input, Consumption consumption) {
+    private static Promise<Json.Obj> inBatch(Call call, Input input, Consumption consumption) {
         Statement statement = parse(input);
         return call.with(
                         table(call, statement),
@@ -205,7 +207,7 @@ final class StatementOperations {
                                     });
                         })
                 .map(StatementOperations::response)
-                .recover(error -> Deferred.of(batchError(error)))
+                .recover(ApiException.class, error -> Promise.of(batchError(error)))
                 .map(response -> response.put("TableName", statement.table()));
     }
 
@@ -226,7 +228,7 @@ final class StatementOperations {
         return new Json.Obj().put("Error", described);
     }
 
-    static Deferred<Json.Obj> transaction(Call call) {
+    static Promise<Json.Obj> transaction(Call call) {
         List<Input> inputs = call.input().structures("TransactStatements");
         List<Statement> statements = inputs.stream().map(StatementOperations::parse).toList();
         long reads = statements.stream().filter(Statement.Select.class::isInstance).count();

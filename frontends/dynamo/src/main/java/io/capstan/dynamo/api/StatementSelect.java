@@ -1,5 +1,6 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
@@ -8,7 +9,6 @@ import io.capstan.dynamo.expression.Path;
 import io.capstan.dynamo.partiql.KeySelection;
 import io.capstan.dynamo.partiql.Statement;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.KeySchema;
 import io.capstan.dynamo.table.RowKeys;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record StatementSelect(Call call, Statement.Select select, Table table) {
     private static final int VERSION = 1;
 
-    Deferred<Json.Obj> run() {
+    Promise<Json.Obj> run() {
         Input input = call.input();
         boolean isConsistent = input.flag("ConsistentRead");
         SecondaryIndex index =
@@ -55,9 +55,9 @@ record StatementSelect(Call call, Statement.Select select, Table table) {
         PagedRead read =
                 new PagedRead(
                         call.items(), table, index, isConsistent, index != null && fetches(index));
-        return Deferred.until(() ->
+        return Promise.until(() ->
                         ranges.isEmpty()
-                                ? Deferred.of(true)
+                                ? Promise.of(true)
                                 : read.read(
                                                 ranges.removeFirst(),
                                                 isDescending(key.sort()),

@@ -1,11 +1,11 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.program.StreamProgram;
 import io.capstan.dynamo.program.StreamRecord;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Storage;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.ChangeStream;
@@ -41,7 +41,7 @@ final class StreamOperations {
 
     private StreamOperations() {}
 
-    static Deferred<Json.Obj> list(Call call) {
+    static Promise<Json.Obj> list(Call call) {
         Input input = call.input();
         int limit = (int) input.number("Limit", 100);
         Matcher start =
@@ -62,7 +62,7 @@ final class StreamOperations {
                             streams.add(summary(call, table, stream));
                     return streams.size() <= limit;
                 };
-        Deferred<?> visited =
+        Promise<?> visited =
                 input.has("TableName")
                         ? TableOperations.find(call, call.describable(input.text("TableName")))
                                 .map(visitor::test)
@@ -96,7 +96,7 @@ final class StreamOperations {
     }
 
     /// With the latest definition, since only that tells whether the stream is enabled.
-    private static Deferred<Found> find(Call call, String arn) {
+    private static Promise<Found> find(Call call, String arn) {
         Matcher parts = parts(arn);
         ApiException notFound =
                 new ApiException(
@@ -104,9 +104,11 @@ final class StreamOperations {
                         "Requested resource not found: Stream: " + arn + " not found");
         return call.catalog()
                 .load(call.authorized(Call.tableOfArn(parts.group(1)), Privilege.READ))
-                .recover(error -> {
-                    throw error.type() == ErrorType.RESOURCE_NOT_FOUND ? notFound : error;
-                })
+                .recover(
+                        ApiException.class,
+                        error -> {
+                            throw error.type() == ErrorType.RESOURCE_NOT_FOUND ? notFound : error;
+                        })
                 .map(table ->
                         new Found(
                                 table,
@@ -118,7 +120,7 @@ final class StreamOperations {
                                         .orElseThrow(() -> notFound)));
     }
 
-    static Deferred<Json.Obj> describe(Call call) {
+    static Promise<Json.Obj> describe(Call call) {
         Input input = call.input();
         return find(call, input.text("StreamArn"))
                 .map(found -> {
@@ -185,7 +187,7 @@ final class StreamOperations {
         return String.format(Locale.ROOT, "1%018d%04d", number, slot);
     }
 
-    static Deferred<Json.Obj> getIterator(Call call) {
+    static Promise<Json.Obj> getIterator(Call call) {
         Input input = call.input();
         String type = input.text("ShardIteratorType");
         if (type.endsWith("SEQUENCE_NUMBER") != input.has("SequenceNumber"))
@@ -263,7 +265,7 @@ final class StreamOperations {
                 "The operation attempted to read past the oldest stream record in a shard.");
     }
 
-    private static Deferred<StreamProgram.Page> read(
+    private static Promise<StreamProgram.Page> read(
             Call call, Found found, int slot, long from, int limit) {
         WriteRules rules = found.table().rules();
         return call.storage()
@@ -271,15 +273,18 @@ final class StreamOperations {
                         found.table(),
                         StreamProgram.call(
                                 rules, rules.slots().prefix(slot), found.stream(), from, limit))
-                .recover(error -> {
-                    // The table has just been found, and a consumer gives up a stream that is not.
-                    throw error.type() == ErrorType.RESOURCE_NOT_FOUND
-                            ? Storage.unavailable("this node cannot reach the table yet")
-                            : error;
-                });
+                .recover(
+                        ApiException.class,
+                        error -> {
+                            // The table has just been found, and a consumer gives up a stream that
+                            // is not.
+                            throw error.type() == ErrorType.RESOURCE_NOT_FOUND
+                                    ? Storage.unavailable("this node cannot reach the table yet")
+                                    : error;
+                        });
     }
 
-    static Deferred<Json.Obj> getRecords(Call call) {
+    static Promise<Json.Obj> getRecords(Call call) {
         ShardIterator iterator = ShardIterator.parse(call.input().text("ShardIterator"));
         long now = call.nowMillis();
         if (now - iterator.issuedMillis() > ShardIterator.LIFE.toMillis())

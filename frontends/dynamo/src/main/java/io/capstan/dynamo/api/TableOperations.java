@@ -1,8 +1,9 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.PolicyTags;
 import io.capstan.dynamo.table.ChangeStream;
 import io.capstan.dynamo.table.KeySchema;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class TableOperations {
     private TableOperations() {}
 
-    static Deferred<Json.Obj> create(Call call) {
+    static Promise<Json.Obj> create(Call call) {
         TableDefinition table = definitionOf(call);
         return call.catalog()
                 .change(
@@ -95,22 +96,24 @@ final class TableOperations {
 
     /// The change is in the catalog, so it will be finished even if this node cannot do it now.
     /// Only a creation can still be rejected.
-    static Deferred<Deferred.Done> begin(Call call, TableDefinition table) {
+    static Promise<Nothing> begin(Call call, TableDefinition table) {
         return call.backend()
                 .changes()
                 .begin(table)
-                .recover(error -> {
-                    if (table.state() == State.CREATING && error.type() == ErrorType.VALIDATION)
-                        throw error;
-                    return Deferred.done();
-                });
+                .recover(
+                        ApiException.class,
+                        error -> {
+                            if (table.state() == State.CREATING
+                                    && error.type() == ErrorType.VALIDATION) throw error;
+                            return Promise.done();
+                        });
     }
 
     static Json.Obj described(Call call, TableDefinition table) {
         return new Json.Obj().put("TableDescription", TableDescription.of(call, table));
     }
 
-    static Deferred<TableDefinition> find(Call call, String name) {
+    static Promise<TableDefinition> find(Call call, String name) {
         return call.catalog().find(name).map(found -> found.orElseThrow(() -> notFound(name)));
     }
 
@@ -121,12 +124,12 @@ final class TableOperations {
     }
 
     /// Changes the definition of an active table.
-    static Deferred<TableDefinition> change(
+    static Promise<TableDefinition> change(
             Call call, String name, UnaryOperator<TableDefinition> change) {
         return changeInAnyState(call, name, table -> change.apply(requireActive(table)));
     }
 
-    private static Deferred<TableDefinition> changeInAnyState(
+    private static Promise<TableDefinition> changeInAnyState(
             Call call, String name, UnaryOperator<TableDefinition> change) {
         return call.catalog()
                 .change(
@@ -149,12 +152,12 @@ final class TableOperations {
                 "Attempt to change a resource which is still in use: " + reason);
     }
 
-    static Deferred<Json.Obj> describe(Call call) {
+    static Promise<Json.Obj> describe(Call call) {
         return find(call, call.describable(call.input().text("TableName")))
                 .map(table -> new Json.Obj().put("Table", TableDescription.of(call, table)));
     }
 
-    static Deferred<Json.Obj> delete(Call call) {
+    static Promise<Json.Obj> delete(Call call) {
         return changeInAnyState(
                         call,
                         call.table(Privilege.ADMINISTER),
@@ -180,7 +183,7 @@ final class TableOperations {
                                 }));
     }
 
-    static Deferred<Json.Obj> list(Call call) {
+    static Promise<Json.Obj> list(Call call) {
         int limit = (int) call.input().number("Limit", 100);
         List<Json> names = new ArrayList<>();
         return call.catalog()

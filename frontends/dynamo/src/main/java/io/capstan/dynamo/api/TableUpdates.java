@@ -1,8 +1,8 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.Storage;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.ChangeStream;
@@ -38,7 +38,7 @@ final class TableUpdates {
 
     private TableUpdates() {}
 
-    static Deferred<Json.Obj> update(Call call) {
+    static Promise<Json.Obj> update(Call call) {
         Input input = call.input();
         List<Input> indexUpdates = input.structures("GlobalSecondaryIndexUpdates");
         TableSettings.refuseUnsupported(input);
@@ -73,7 +73,7 @@ final class TableUpdates {
                 });
     }
 
-    private static Deferred<TableDefinition> change(
+    private static Promise<TableDefinition> change(
             Call call, UnaryOperator<TableDefinition> change) {
         String name = call.table(Privilege.ADMINISTER);
         return call.catalog()
@@ -224,7 +224,7 @@ final class TableUpdates {
         return table.with(table.rules().withStream(wanted)).withStreams(disabled);
     }
 
-    static Deferred<Json.Obj> updateTimeToLive(Call call) {
+    static Promise<Json.Obj> updateTimeToLive(Call call) {
         Input wanted = call.input().structure("TimeToLiveSpecification");
         String attribute = wanted.text("AttributeName");
         boolean enables = wanted.flag("Enabled");
@@ -260,7 +260,7 @@ final class TableUpdates {
                                                 .put("AttributeName", attribute)));
     }
 
-    static Deferred<Json.Obj> describeTimeToLive(Call call) {
+    static Promise<Json.Obj> describeTimeToLive(Call call) {
         return TableOperations.find(call, call.describable(call.input().text("TableName")))
                 .map(table -> {
                     String attribute = table.rules().expiryAttribute();

@@ -1,8 +1,8 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.access.Privilege;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.PolicyTags;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ApiException;
@@ -45,13 +45,13 @@ final class TagOperations {
         return merged;
     }
 
-    static Deferred<Json.Obj> tag(Call call) {
+    static Promise<Json.Obj> tag(Call call) {
         if (call.input().list("Tags").isEmpty())
             throw ApiException.validation("Atleast one Tag needs to be provided as Input.");
         return change(call, tags -> merged(tags, call.input()));
     }
 
-    static Deferred<Json.Obj> untag(Call call) {
+    static Promise<Json.Obj> untag(Call call) {
         if (call.input().list("TagKeys").isEmpty())
             throw ApiException.validation("Atleast one Tag Key needs to be provided as Input.");
         return change(
@@ -63,7 +63,7 @@ final class TagOperations {
                 });
     }
 
-    private static Deferred<Json.Obj> change(
+    private static Promise<Json.Obj> change(
             Call call, UnaryOperator<SortedMap<String, String>> change) {
         return TableOperations.change(
                         call,
@@ -82,7 +82,7 @@ final class TagOperations {
                 .map(_ -> new Json.Obj());
     }
 
-    static Deferred<Json.Obj> list(Call call) {
+    static Promise<Json.Obj> list(Call call) {
         return TableOperations.find(
                         call, call.describable(Call.tableOfArn(call.input().text("ResourceArn"))))
                 .map(table ->

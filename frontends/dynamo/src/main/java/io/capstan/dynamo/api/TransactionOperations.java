@@ -1,5 +1,6 @@
 package io.capstan.dynamo.api;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.wire.WireWriter;
@@ -7,7 +8,6 @@ import io.capstan.dynamo.program.ItemWrite;
 import io.capstan.dynamo.program.WriteResult;
 import io.capstan.dynamo.request.Expressions;
 import io.capstan.dynamo.request.Input;
-import io.capstan.dynamo.store.Deferred;
 import io.capstan.dynamo.store.ItemTransactions;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.table.RowKeys;
@@ -47,7 +47,7 @@ final class TransactionOperations {
 
     private TransactionOperations() {}
 
-    static Deferred<Json.Obj> write(Call call) {
+    static Promise<Json.Obj> write(Call call) {
         List<Action> actions =
                 call.input().structures("TransactItems").stream()
                         .map(item -> action(call, item))
@@ -79,7 +79,7 @@ final class TransactionOperations {
                 result -> reason(result, input));
     }
 
-    static Deferred<Json.Obj> get(Call call) {
+    static Promise<Json.Obj> get(Call call) {
         List<Input> gets =
                 call.input().structures("TransactItems").stream()
                         .map(item -> item.structure("Get"))
@@ -120,7 +120,7 @@ final class TransactionOperations {
                 });
     }
 
-    static Deferred<Committed> run(Call call, List<Action> actions, boolean writes) {
+    static Promise<Committed> run(Call call, List<Action> actions, boolean writes) {
         List<String> names = actions.stream().map(Action::table).distinct().toList();
         ItemTransactions transactions =
                 new ItemTransactions(call.storage(), call.catalog(), call.backend().delivery());
@@ -133,16 +133,18 @@ final class TransactionOperations {
                                     parts(actions, name -> tables.get(names.indexOf(name)));
                             return transactions
                                     .run(parts, token)
-                                    .recover(error -> {
-                                        if (error.type() != ErrorType.TRANSACTION_CONFLICT)
-                                            throw error;
-                                        throw canceled(
-                                                Collections.nCopies(
-                                                        parts.size(),
-                                                        reason(
-                                                                "TransactionConflict",
-                                                                error.text())));
-                                    })
+                                    .recover(
+                                            ApiException.class,
+                                            error -> {
+                                                if (error.type() != ErrorType.TRANSACTION_CONFLICT)
+                                                    throw error;
+                                                throw canceled(
+                                                        Collections.nCopies(
+                                                                parts.size(),
+                                                                reason(
+                                                                        "TransactionConflict",
+                                                                        error.text())));
+                                            })
                                     .map(ending -> {
                                         if (ending.isCanceled())
                                             throw canceled(actions, ending.results());

@@ -1,5 +1,7 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -17,6 +19,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
@@ -58,15 +61,12 @@ public final class Catalog {
     }
 
     /// One of the gateway's own tables, which is created when it is first needed.
-    Deferred<TableEntry> ownTable(String name, SortedMap<String, String> options) {
-        return node.view()
-                .table(name)
-                .map(Deferred::of)
-                .orElseGet(() -> ensureTable(name, options));
+    Promise<TableEntry> ownTable(String name, SortedMap<String, String> options) {
+        return node.view().table(name).map(Promise::of).orElseGet(() -> ensureTable(name, options));
     }
 
-    Deferred<TableEntry> ensureTable(String name, SortedMap<String, String> options) {
-        Deferred<TableEntry> entry = new Deferred<>();
+    Promise<TableEntry> ensureTable(String name, SortedMap<String, String> options) {
+        Promise<TableEntry> entry = new Promise<>();
         node.cluster()
                 .ensureTable(
                         name,
@@ -76,21 +76,23 @@ public final class Catalog {
         return entry;
     }
 
-    private Deferred<TableId> id() {
+    private Promise<TableId> id() {
         Optional<TableEntry> known = node.view().table(TABLE);
-        if (known.isPresent()) return Deferred.of(known.get().id());
+        if (known.isPresent()) return Promise.of(known.get().id());
         return ensureTable(TABLE, Cluster.ownTableOptions(1))
                 .map(TableEntry::id)
-                .recover(failure -> {
-                    throw Storage.unavailable(failure.text());
-                });
+                .recover(
+                        ApiException.class,
+                        failure -> {
+                            throw Storage.unavailable(failure.text());
+                        });
     }
 
     boolean exists() {
         return node.view().table(TABLE).isPresent();
     }
 
-    public Deferred<Optional<TableDefinition>> find(String name) {
+    public Promise<Optional<TableDefinition>> find(String name) {
         return id().then(id -> storage.get(id, Storage.LATEST, Bytes.utf8(name)))
                 .map(this::definitionIn);
     }
@@ -108,7 +110,7 @@ public final class Catalog {
     }
 
     /// The latest entry, which this node's view may not have yet.
-    public Deferred<Optional<TableEntry>> entryOf(String name) {
+    public Promise<Optional<TableEntry>> entryOf(String name) {
         return storage.get(
                         TableId.SYSTEM,
                         Storage.LATEST,
@@ -122,12 +124,12 @@ public final class Catalog {
 
     /// Shows the visitor the definitions with names after this one, in order, until it returns
     /// false.
-    public Deferred<Deferred.Done> visit(
+    public Promise<Nothing> visit(
             String after, boolean isConsistent, Predicate<TableDefinition> visitor) {
         List<Consistency> levels = isConsistent ? Storage.LATEST : List.of(Consistency.EVENTUAL);
         Bytes[] position = {Bytes.utf8(after)};
         return id().then(id ->
-                Deferred.until(() ->
+                Promise.until(() ->
                         storage.submit(
                                         id,
                                         levels,
@@ -147,7 +149,7 @@ public final class Catalog {
 
     /// Replaces a definition atomically; empty stands for none. `change` may run several times, and
     /// may throw.
-    public Deferred<Optional<TableDefinition>> change(
+    public Promise<Optional<TableDefinition>> change(
             String name, UnaryOperator<Optional<TableDefinition>> change) {
         Bytes key = Bytes.utf8(name);
         return id().then(id ->
@@ -155,7 +157,7 @@ public final class Catalog {
                         .then(row -> {
                             Optional<TableDefinition> before = definitionIn(row);
                             Optional<TableDefinition> after = change.apply(before);
-                            if (after.equals(before)) return Deferred.of(after);
+                            if (after.equals(before)) return Promise.of(after);
                             Mutation write =
                                     after.isPresent()
                                             ? put(key, after.get())
@@ -163,15 +165,13 @@ public final class Catalog {
                             return storage.replace(id, row, write)
                                     .then(isWritten -> {
                                         cached.remove(name);
-                                        return isWritten
-                                                ? Deferred.of(after)
-                                                : change(name, change);
+                                        return isWritten ? Promise.of(after) : change(name, change);
                                     });
                         }));
     }
 
     /// Reads the table anew. Only an active one is found.
-    public Deferred<Table> load(String name) {
+    public Promise<Table> load(String name) {
         cached.remove(name);
         return find(name)
                 .then(found -> {
@@ -194,56 +194,60 @@ public final class Catalog {
     }
 
     /// Only slots can tell an old incarnation, so a table without them must agree with the view.
-    private Deferred<Table> open(String name) {
+    private Promise<Table> open(String name) {
         Table table = cached.get(name);
         TableEntry entry =
                 table == null ? null : node.view().table(table.entry().name()).orElse(null);
         if (table == null || entry == null || !entry.id().equals(table.entry().id()))
             return load(name);
-        return Deferred.of(new Table(table.definition(), entry));
+        return Promise.of(new Table(table.definition(), entry));
     }
 
     /// Runs an operation with these tables, in their order. If it is rejected it must have had no
     /// effect, since it may run again.
-    public <T> Deferred<T> with(List<String> names, Function<List<Table>, Deferred<T>> operation) {
-        Deferred<List<Table>> opened =
+    public <T> Promise<T> with(List<String> names, Function<List<Table>, Promise<T>> operation) {
+        Promise<List<Table>> opened =
                 names.size() == 1
                         ? open(names.getFirst()).map(List::of)
-                        : Deferred.all(names, this::open);
+                        : Promise.all(names, this::open);
         return opened.then(tables -> attempt(tables, operation, 0));
     }
 
-    private <T> Deferred<T> attempt(
-            List<Table> tables, Function<List<Table>, Deferred<T>> operation, int lags) {
-        return Deferred.from(() -> operation.apply(tables))
-                .recover(error -> {
-                    if (!error.mayDependOnDefinition()) throw error;
-                    return Deferred.all(tables, table -> load(table.name()))
-                            .then(latest -> {
-                                boolean isSame =
-                                        latest.stream()
-                                                .map(Table::definition)
-                                                .toList()
-                                                .equals(
-                                                        tables.stream()
-                                                                .map(Table::definition)
-                                                                .toList());
-                                if (isSame && error.type() != ErrorType.RESOURCE_NOT_FOUND)
-                                    throw error;
-                                if (lags == MAX_LAGS)
-                                    throw Storage.unavailable(
-                                            latest.stream()
-                                                            .anyMatch(table ->
-                                                                    table.definition()
-                                                                            .progress()
-                                                                            .rebuild()
-                                                                            .isRunning())
-                                                    ? "the global indexes are being rebuilt after a recovery"
-                                                    : "this node cannot reach the table yet");
-                                return (isSame ? storage.pause(LAG_PAUSE) : Deferred.done())
-                                        .then(_ -> attempt(latest, operation, lags + 1));
-                            });
-                });
+    private <T> Promise<T> attempt(
+            List<Table> tables, Function<List<Table>, Promise<T>> operation, int lags) {
+        return Promise.from(() -> operation.apply(tables))
+                .recover(
+                        ApiException.class,
+                        error -> {
+                            if (!error.mayDependOnDefinition()) throw error;
+                            return Promise.all(tables, table -> load(table.name()))
+                                    .then(latest -> {
+                                        boolean isSame =
+                                                latest.stream()
+                                                        .map(Table::definition)
+                                                        .toList()
+                                                        .equals(
+                                                                tables.stream()
+                                                                        .map(Table::definition)
+                                                                        .toList());
+                                        if (isSame && error.type() != ErrorType.RESOURCE_NOT_FOUND)
+                                            throw error;
+                                        if (lags == MAX_LAGS)
+                                            throw Storage.unavailable(
+                                                    latest.stream()
+                                                                    .anyMatch(table ->
+                                                                            table.definition()
+                                                                                    .progress()
+                                                                                    .rebuild()
+                                                                                    .isRunning())
+                                                            ? "the global indexes are being rebuilt after a recovery"
+                                                            : "this node cannot reach the table yet");
+                                        return (isSame
+                                                        ? storage.loop().pause(LAG_PAUSE)
+                                                        : Promise.done())
+                                                .then(_ -> attempt(latest, operation, lags + 1));
+                                    });
+                        });
     }
 
     private Mutation put(Bytes key, TableDefinition table) {

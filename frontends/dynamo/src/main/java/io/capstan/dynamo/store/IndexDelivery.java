@@ -1,5 +1,7 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
 import io.capstan.dynamo.program.QueuePrograms;
@@ -26,37 +28,37 @@ public final class IndexDelivery {
     private final Storage storage;
 
     /// For each slot with a round under way, those who wait for the next.
-    private final Map<Source, List<Deferred<Deferred.Done>>> waiting = new LinkedHashMap<>();
+    private final Map<Source, List<Promise<Nothing>>> waiting = new LinkedHashMap<>();
 
     public IndexDelivery(GatewayNode node) {
         this.storage = new Storage(node.cluster(), node.loop());
     }
 
     /// Ends when the indexes have all changes that the slot had queued before this call.
-    Deferred<Deferred.Done> drain(Table table, Bytes slot) {
+    Promise<Nothing> drain(Table table, Bytes slot) {
         Source source = new Source(table.entry().id(), slot.compact());
-        Deferred<Deferred.Done> drained = new Deferred<>();
-        List<Deferred<Deferred.Done>> next = waiting.get(source);
+        Promise<Nothing> drained = new Promise<>();
+        List<Promise<Nothing>> next = waiting.get(source);
         if (next == null) run(table, source, List.of(drained));
         else if (next.size() < MAX_WAITERS) next.add(drained);
         else drained.fail(Storage.unavailable("the indexes lag behind"));
         return drained;
     }
 
-    Deferred<Deferred.Done> follow(Table table, Bytes rowKey) {
+    Promise<Nothing> follow(Table table, Bytes rowKey) {
         return storage.bestEffort(
-                drain(table, Partitions.prefixOf(rowKey)), MAX_WAIT, Deferred.Done.DONE);
+                drain(table, Partitions.prefixOf(rowKey)), MAX_WAIT, Nothing.NOTHING);
     }
 
-    private void run(Table table, Source source, List<Deferred<Deferred.Done>> waiters) {
-        List<Deferred<Deferred.Done>> next = new ArrayList<>();
+    private void run(Table table, Source source, List<Promise<Nothing>> waiters) {
+        List<Promise<Nothing>> next = new ArrayList<>();
         waiting.put(source, next);
         Runnable proceed =
                 () -> {
                     if (next.isEmpty()) waiting.remove(source);
                     else run(table, source, next);
                 };
-        Deferred.until(() -> deliverPage(table, source.slot(), waiters))
+        Promise.until(() -> deliverPage(table, source.slot(), waiters))
                 .whenDone(
                         _ -> proceed.run(),
                         failure -> {
@@ -65,18 +67,17 @@ public final class IndexDelivery {
                         });
     }
 
-    private Deferred<Boolean> deliverPage(
-            Table table, Bytes slot, List<Deferred<Deferred.Done>> waiters) {
+    private Promise<Boolean> deliverPage(Table table, Bytes slot, List<Promise<Nothing>> waiters) {
         WriteRules rules = table.rules();
         return storage.call(table, QueuePrograms.read(rules, slot))
                 .then(page ->
-                        Deferred.all(
+                        Promise.all(
                                         QueuePrograms.apply(rules, slot, page.changes()),
                                         call -> storage.call(table, call))
                                 .then(_ -> {
                                     if (page.isComplete())
-                                        waiters.forEach(each -> each.complete(Deferred.Done.DONE));
-                                    if (page.changes().isEmpty()) return Deferred.of(true);
+                                        waiters.forEach(each -> each.complete(Nothing.NOTHING));
+                                    if (page.changes().isEmpty()) return Promise.of(true);
                                     return storage.call(
                                                     table,
                                                     QueuePrograms.trim(

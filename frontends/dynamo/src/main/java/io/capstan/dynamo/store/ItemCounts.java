@@ -1,5 +1,6 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.dynamo.program.ReadProgram;
@@ -57,12 +58,12 @@ public final class ItemCounts {
                 .whenDone(_ -> isCounting = false, _ -> isCounting = false);
     }
 
-    private Deferred<Json.Obj> count(Table table) {
+    private Promise<Json.Obj> count(Table table) {
         WriteRules rules = table.rules();
         SortedMap<Integer, LongSummaryStatistics> sizes = new TreeMap<>();
         KeyRange all = RowKeys.segment(rules.slots(), 0, 0, 1);
         Bytes[] from = {all.from()};
-        return Deferred.until(() ->
+        return Promise.until(() ->
                         items.page(
                                         table,
                                         new ReadProgram.Range(

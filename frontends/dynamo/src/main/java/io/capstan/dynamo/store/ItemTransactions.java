@@ -1,6 +1,6 @@
 package io.capstan.dynamo.store;
 
-import io.capstan.client.transaction.AsyncResult;
+import io.capstan.client.Promise;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
@@ -89,16 +89,16 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     private record Run(
             @Nullable Ending ending, @Nullable ApiException error, List<Part> toNumber) {}
 
-    public Deferred<Ending> run(List<Part> parts, @Nullable Token token) {
+    public Promise<Ending> run(List<Part> parts, @Nullable Token token) {
         for (Part part : parts) part.table().require("A transaction");
         if (token == null) return attempt(parts, null, null, 1);
         return catalog.ownTable(TOKENS, Cluster.ownTableOptions(4))
                 .then(tokens -> attempt(parts, token, tokens, 1));
     }
 
-    private Deferred<Ending> attempt(
+    private Promise<Ending> attempt(
             List<Part> parts, @Nullable Token token, @Nullable TableEntry tokens, int attempt) {
-        Deferred<Run> committed = new Deferred<>();
+        Promise<Run> committed = new Promise<>();
         MemoryAccount account = storage.memory().account();
         long heldBytes = account.heldBytes();
         Runnable forgetRun = () -> account.release(account.heldBytes() - heldBytes);
@@ -116,23 +116,25 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
             Ending ending = run.ending();
             if (ending != null)
                 return run.toNumber().isEmpty()
-                        ? Deferred.of(ending)
+                        ? Promise.of(ending)
                         : follow(parts, run.toNumber(), ending);
             if (attempt == MAX_ATTEMPTS)
                 throw new ApiException(
                         ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
             forgetRun.run();
             return number(run.toNumber())
-                    .recover(error -> {
-                        throw error.type() == ErrorType.INTERNAL
-                                ? Storage.unavailable(error.text())
-                                : error;
-                    })
+                    .recover(
+                            ApiException.class,
+                            error -> {
+                                throw error.type() == ErrorType.INTERNAL
+                                        ? Storage.unavailable(error.text())
+                                        : error;
+                            })
                     .then(_ -> attempt(parts, token, tokens, attempt + 1));
         });
     }
 
-    private AsyncResult<Run> program(
+    private Promise<Run> program(
             TransactionCore transaction,
             List<Part> parts,
             @Nullable Token token,
@@ -146,7 +148,7 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
         }
         if (token != null && tokens != null) keys.put(tokens, new TreeSet<>(List.of(token.key())));
         Map<TableEntry, Map<Bytes, Row>> rows = new LinkedHashMap<>();
-        return AsyncResult.forEach(
+        return Promise.forEach(
                         keys.entrySet(),
                         each ->
                                 transaction
@@ -261,11 +263,11 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     }
 
     /// The transaction has committed, so nothing may fail here. The sweeper does what is left.
-    private Deferred<Ending> follow(List<Part> parts, List<Part> pending, Ending ending) {
-        Deferred<Ending> followed =
+    private Promise<Ending> follow(List<Part> parts, List<Part> pending, Ending ending) {
+        Promise<Ending> followed =
                 number(pending)
                         .then(sizes ->
-                                Deferred.all(
+                                Promise.all(
                                                 bySlot(pending),
                                                 group ->
                                                         group.getFirst()
@@ -275,7 +277,7 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
                                                                 ? delivery.drain(
                                                                         group.getFirst().table(),
                                                                         group.getFirst().slot())
-                                                                : Deferred.done())
+                                                                : Promise.done())
                                         .map(_ -> {
                                             List<WriteResult> results = new ArrayList<>();
                                             for (Part part : parts) {
@@ -297,9 +299,9 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     }
 
     /// Gives the sizes of the parts' item collections.
-    private Deferred<Map<Part, Long>> number(List<Part> parts) {
+    private Promise<Map<Part, Long>> number(List<Part> parts) {
         Map<Part, Long> sizes = new LinkedHashMap<>();
-        return Deferred.all(
+        return Promise.all(
                         bySlot(parts),
                         group -> {
                             Part first = group.getFirst();

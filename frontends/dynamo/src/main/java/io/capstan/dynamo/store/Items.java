@@ -1,5 +1,6 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.client.Promise;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
@@ -28,7 +29,7 @@ public record Items(Storage storage, IndexDelivery delivery) {
     /// How often a compare-and-set is repeated. Then the write is refused.
     private static final int MAX_ATTEMPTS = 32;
 
-    public Deferred<WriteResult> write(
+    public Promise<WriteResult> write(
             Table table, Bytes rowKey, ItemWrite write, WriteProgram.Images images) {
         if (!table.runsPrograms()) return writeWhole(table, rowKey, write, images, 1);
         return storage.call(table, WriteProgram.call(table.rules(), rowKey, write, images))
@@ -36,10 +37,10 @@ public record Items(Storage storage, IndexDelivery delivery) {
                 .then(result ->
                         result instanceof WriteResult.Applied applied && applied.hasQueued()
                                 ? delivery.follow(table, rowKey).map(_ -> result)
-                                : Deferred.of(result));
+                                : Promise.of(result));
     }
 
-    private Deferred<WriteResult> writeWhole(
+    private Promise<WriteResult> writeWhole(
             Table table, Bytes rowKey, ItemWrite write, WriteProgram.Images images, int attempt) {
         TableId id = table.entry().id();
         if (!write.needsRead() && !images.before()) {
@@ -58,7 +59,7 @@ public record Items(Storage storage, IndexDelivery delivery) {
                     if (attempt == 1 && !storage.memory().tryHold(before))
                         throw RequestMemory.refusal();
                     if (!write.isAllowed(before))
-                        return Deferred.of(
+                        return Promise.of(
                                 new WriteResult.ConditionFailed(images.failed() ? before : null));
                     ItemChange change =
                             new ItemChange(
@@ -68,12 +69,13 @@ public record Items(Storage storage, IndexDelivery delivery) {
                                     write.result(before, table.rules()));
                     return storage.replace(id, row, change.mutations().getFirst())
                             .then(isWritten -> {
-                                if (isWritten) return Deferred.of(applied(change));
+                                if (isWritten) return Promise.of(applied(change));
                                 if (attempt == MAX_ATTEMPTS)
                                     throw new ApiException(
                                             ErrorType.THROTTLING,
                                             "The item changes too often for a table without a leader");
-                                return storage.pause(
+                                return storage.loop()
+                                        .pause(
                                                 Duration.ofMillis(
                                                         Math.floorMod(
                                                                 storage.loop().randomLong(),
@@ -89,7 +91,7 @@ public record Items(Storage storage, IndexDelivery delivery) {
         return new WriteResult.Applied(change.before(), change.after(), change.units(), false, 0);
     }
 
-    public Deferred<Optional<Item>> get(Table table, Bytes rowKey, boolean isConsistent) {
+    public Promise<Optional<Item>> get(Table table, Bytes rowKey, boolean isConsistent) {
         if (!table.runsPrograms())
             return storage.get(table.entry().id(), table.levels(isConsistent), rowKey)
                     .map(row ->
@@ -103,7 +105,7 @@ public record Items(Storage storage, IndexDelivery delivery) {
                                 .map(storage.memory()::hold));
     }
 
-    public Deferred<ReadProgram.Page> page(
+    public Promise<ReadProgram.Page> page(
             Table table, ReadProgram.Range range, boolean isConsistent) {
         if (table.runsPrograms())
             return storage.read(table, isConsistent, ReadProgram.call(table.rules(), range));
@@ -117,7 +119,7 @@ public record Items(Storage storage, IndexDelivery delivery) {
                                         : RowKeys.after(page.continuation())));
     }
 
-    private Deferred<Result.Rows> scan(
+    private Promise<Result.Rows> scan(
             Table table, Bytes from, Bytes until, int limit, boolean isConsistent) {
         return storage.submit(
                         table.entry().id(),
@@ -127,13 +129,13 @@ public record Items(Storage storage, IndexDelivery delivery) {
     }
 
     /// Without programs a scan only goes forward, so this reads the whole range and keeps its end.
-    private Deferred<ReadProgram.Page> lastRows(
+    private Promise<ReadProgram.Page> lastRows(
             Table table, ReadProgram.Range range, boolean isConsistent) {
         Deque<Row> last = new ArrayDeque<>();
         Bytes[] from = {range.from()};
         long[] bytes = {0};
         boolean[] isCut = {false};
-        return Deferred.until(() ->
+        return Promise.until(() ->
                         scan(table, from[0], range.until(), Query.MAX_ROWS, isConsistent)
                                 .map(page -> {
                                     for (Row row : page.rows()) {

@@ -1,6 +1,7 @@
 package io.capstan.dynamo.store;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -51,8 +52,8 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
         this(cluster, loop, RequestMemory.uncounted());
     }
 
-    Deferred<Result> submit(TableId table, List<Consistency> levels, Operation operation) {
-        Deferred<Result> result = new Deferred<>();
+    Promise<Result> submit(TableId table, List<Consistency> levels, Operation operation) {
+        Promise<Result> result = new Promise<>();
         cluster.submit(
                 new ClientRequest(
                         table,
@@ -71,13 +72,13 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
         return result;
     }
 
-    Deferred<Optional<Row>> get(TableId table, List<Consistency> levels, Bytes key) {
+    Promise<Optional<Row>> get(TableId table, List<Consistency> levels, Bytes key) {
         return submit(table, levels, Requests.get(key))
                 .map(result -> ((Result.Rows) result).rows().stream().findFirst());
     }
 
     /// Writes if the key still has this row, and tells whether it had.
-    Deferred<Boolean> replace(TableId table, Optional<Row> expected, Mutation write) {
+    Promise<Boolean> replace(TableId table, Optional<Row> expected, Mutation write) {
         Condition unchanged =
                 expected.isPresent()
                         ? new Condition.ValueIs(write.key(), expected.get().value())
@@ -86,7 +87,7 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
                 .map(result -> !(result instanceof Result.ConditionFailed));
     }
 
-    Deferred<Bytes> output(TableId table, List<Consistency> levels, Operation program) {
+    Promise<Bytes> output(TableId table, List<Consistency> levels, Operation program) {
         return submit(table, levels, program)
                 .map(result -> {
                     if (result instanceof Result.ProgramOutput(Bytes output)) return output;
@@ -94,7 +95,7 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
                 });
     }
 
-    <T> Deferred<Optional<T>> tryCall(Table table, List<Consistency> levels, SlotCall<T> call) {
+    <T> Promise<Optional<T>> tryCall(Table table, List<Consistency> levels, SlotCall<T> call) {
         Operation program =
                 call.writes()
                         ? new Command.Program(Requests.UNNUMBERED, call.call())
@@ -102,26 +103,20 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
         return output(table.entry().id(), levels, program).map(call::result);
     }
 
-    public <T> Deferred<T> call(Table table, SlotCall<T> call) {
+    public <T> Promise<T> call(Table table, SlotCall<T> call) {
         return tryCall(table, LATEST, call).map(result -> result.orElseThrow(Storage::notFound));
     }
 
     /// A replica that lags may not have the table's rules yet, so only the latest state can say
     /// that it is gone.
-    <T> Deferred<T> read(Table table, boolean isConsistent, SlotCall<T> call) {
+    <T> Promise<T> read(Table table, boolean isConsistent, SlotCall<T> call) {
         return tryCall(table, table.levels(isConsistent), call)
-                .then(result -> result.map(Deferred::of).orElseGet(() -> call(table, call)));
-    }
-
-    Deferred<Deferred.Done> pause(Duration time) {
-        Deferred<Deferred.Done> over = new Deferred<>();
-        loop.schedule(time, () -> over.complete(Deferred.Done.DONE));
-        return over;
+                .then(result -> result.map(Promise::of).orElseGet(() -> call(table, call)));
     }
 
     /// Waits for work that others finish if it fails or takes longer.
-    <T> Deferred<T> bestEffort(Deferred<T> work, Duration limit, T otherwise) {
-        Deferred<T> result = new Deferred<>();
+    <T> Promise<T> bestEffort(Promise<T> work, Duration limit, T otherwise) {
+        Promise<T> result = new Promise<>();
         Runnable cancel = loop.schedule(limit, () -> result.complete(otherwise));
         Consumer<T> end =
                 value -> {

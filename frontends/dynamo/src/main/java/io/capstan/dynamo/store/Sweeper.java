@@ -1,5 +1,7 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
@@ -7,6 +9,7 @@ import io.capstan.dynamo.program.QueuePrograms;
 import io.capstan.dynamo.program.SlotCall;
 import io.capstan.dynamo.program.WriteProgram;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.value.ApiException;
 import io.capstan.serving.GatewayNode;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -76,8 +79,8 @@ public final class Sweeper {
                 .orElse(true);
     }
 
-    private Deferred<Deferred.Done> sweep() {
-        if (!catalog.exists() || !isResponsible()) return Deferred.done();
+    private Promise<Nothing> sweep() {
+        if (!catalog.exists() || !isResponsible()) return Promise.done();
         Deque<Table> tables = new ArrayDeque<>();
         return catalog.visit(
                         "",
@@ -96,10 +99,11 @@ public final class Sweeper {
                             return true;
                         })
                 .then(_ ->
-                        Deferred.until(() ->
+                        Promise.until(() ->
                                 tables.isEmpty()
-                                        ? Deferred.of(true)
-                                        : storage.pause(TABLE_PAUSE)
+                                        ? Promise.of(true)
+                                        : storage.loop()
+                                                .pause(TABLE_PAUSE)
                                                 .then(_ ->
                                                         storage.bestEffort(
                                                                 sweep(tables.remove()),
@@ -107,22 +111,22 @@ public final class Sweeper {
                                                                 false))));
     }
 
-    private Deferred<Boolean> sweep(Table table) {
-        if (!running.add(table.name())) return Deferred.of(false);
-        return Deferred.all(
+    private Promise<Boolean> sweep(Table table) {
+        if (!running.add(table.name())) return Promise.of(false);
+        return Promise.all(
                         table.rules().slots().prefixes(),
-                        slot -> sweep(table, slot).recover(_ -> Deferred.done()))
+                        slot -> sweep(table, slot).recover(ApiException.class, _ -> Promise.done()))
                 .always(() -> running.remove(table.name()))
                 .map(_ -> false);
     }
 
     /// Any replica may say whether there is work: the next sweep finds what it did not know yet.
-    private Deferred<Deferred.Done> sweep(Table table, Bytes slot) {
+    private Promise<Nothing> sweep(Table table, Bytes slot) {
         return storage.read(table, false, QueuePrograms.read(table.rules(), slot))
                 .then(page -> {
                     if (!page.hasPending())
                         return page.changes().isEmpty()
-                                ? Deferred.done()
+                                ? Promise.done()
                                 : delivery.drain(table, slot);
                     SlotCall<?> numbering =
                             node.view().allows(Feature.BOUNDED_STEPS)

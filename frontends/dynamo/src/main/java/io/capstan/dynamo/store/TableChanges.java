@@ -1,5 +1,7 @@
 package io.capstan.dynamo.store;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
@@ -13,6 +15,7 @@ import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.table.TableDefinition.State;
+import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.kernel.program.Partitions;
 import io.capstan.kernel.program.RangePrograms;
@@ -51,30 +54,30 @@ public final class TableChanges {
     }
 
     /// Does the part that takes only a moment, and starts the rest.
-    public Deferred<Deferred.Done> begin(TableDefinition definition) {
-        if (definition.isSettled()) return Deferred.done();
+    public Promise<Nothing> begin(TableDefinition definition) {
+        if (definition.isSettled()) return Promise.done();
         boolean isShort = definition.state() != State.ACTIVE || !definition.isInstalled();
-        return (isShort ? step(definition) : Deferred.of(Optional.of(definition)))
+        return (isShort ? step(definition) : Promise.of(Optional.of(definition)))
                 .map(next -> {
                     if (next.filter(each -> !each.isSettled()).isPresent())
                         finish(definition.name());
-                    return Deferred.Done.DONE;
+                    return Nothing.NOTHING;
                 });
     }
 
     void finish(String name) {
         if (!running.add(name)) return;
-        Deferred.until(() ->
+        Promise.until(() ->
                         catalog.find(name)
                                 .then(found ->
                                         found.isEmpty() || found.get().isSettled()
-                                                ? Deferred.of(true)
+                                                ? Promise.of(true)
                                                 : step(found.get()).map(_ -> false)))
                 .always(() -> running.remove(name))
                 .whenDone(_ -> {}, storage::reportIfDefect);
     }
 
-    private Deferred<Optional<TableDefinition>> step(TableDefinition definition) {
+    private Promise<Optional<TableDefinition>> step(TableDefinition definition) {
         return switch (definition.state()) {
             case CREATING -> create(definition);
             case DELETING -> delete(definition);
@@ -108,7 +111,7 @@ public final class TableChanges {
     }
 
     /// A policy that the cluster refuses ends the creation.
-    private Deferred<Optional<TableDefinition>> create(TableDefinition definition) {
+    private Promise<Optional<TableDefinition>> create(TableDefinition definition) {
         return catalog.ensureTable(
                         TableDefinition.storageName(definition.name()),
                         PolicyTags.options(definition.tags()))
@@ -120,22 +123,24 @@ public final class TableChanges {
                                         entry.orElseThrow(() ->
                                                 Storage.unavailable(
                                                         "the table is being dropped")))))
-                .recover(error -> {
-                    if (error.type() != ErrorType.VALIDATION) throw error;
-                    return record(definition, now -> now.with(State.DELETING))
-                            .then(now ->
-                                    now.filter(each -> each.state() == State.DELETING)
-                                            .map(this::delete)
-                                            .orElse(Deferred.of(now)))
-                            .map(_ -> {
-                                throw error;
-                            });
-                });
+                .recover(
+                        ApiException.class,
+                        error -> {
+                            if (error.type() != ErrorType.VALIDATION) throw error;
+                            return record(definition, now -> now.with(State.DELETING))
+                                    .then(now ->
+                                            now.filter(each -> each.state() == State.DELETING)
+                                                    .map(this::delete)
+                                                    .orElse(Promise.of(now)))
+                                    .map(_ -> {
+                                        throw error;
+                                    });
+                        });
     }
 
     /// A slow node may have left rows of a former table under this name. That table is dropped,
     /// never used.
-    private Deferred<Optional<TableDefinition>> activate(Table table) {
+    private Promise<Optional<TableDefinition>> activate(Table table) {
         TableDefinition definition = table.definition();
         if (definition.rules().hasDerivedRows()) table.require("An index or a stream");
         return install(table)
@@ -160,33 +165,33 @@ public final class TableChanges {
 
     /// False if a slot belongs to another incarnation. The last slot is first, so that two
     /// incarnations cannot share a table.
-    private Deferred<Boolean> install(Table table) {
-        if (!table.runsPrograms()) return Deferred.of(true);
+    private Promise<Boolean> install(Table table) {
+        if (!table.runsPrograms()) return Promise.of(true);
         List<Bytes> slots = table.rules().slots().prefixes();
         return install(table, slots.getLast())
                 .then(isOwn ->
                         isOwn
-                                ? Deferred.all(
+                                ? Promise.all(
                                                 slots.subList(0, slots.size() - 1),
                                                 slot -> install(table, slot))
                                         .map(results -> !results.contains(false))
-                                : Deferred.of(false));
+                                : Promise.of(false));
     }
 
-    private Deferred<Boolean> install(Table table, Bytes slot) {
+    private Promise<Boolean> install(Table table, Bytes slot) {
         return storage.tryCall(table, Storage.LATEST, RulePrograms.install(table.rules(), slot))
                 .then(isInstalled ->
                         isInstalled.orElse(true)
-                                ? Deferred.of(isInstalled.isPresent())
+                                ? Promise.of(isInstalled.isPresent())
                                 : install(table, slot));
     }
 
-    private Deferred<Optional<TableDefinition>> delete(TableDefinition definition) {
+    private Promise<Optional<TableDefinition>> delete(TableDefinition definition) {
         return catalog.entryOf(definition.name())
                 .then(entry ->
                         entry.map(found -> new Table(definition, found))
                                 .map(table -> retire(table).then(_ -> dropIfUnchanged(table)))
-                                .orElse(Deferred.of(true)))
+                                .orElse(Promise.of(true)))
                 .then(_ ->
                         catalog.change(
                                 definition.name(),
@@ -194,10 +199,10 @@ public final class TableChanges {
     }
 
     /// A table whose shards have no quorum must be deletable too.
-    private Deferred<?> retire(Table table) {
-        if (!table.runsPrograms()) return Deferred.done();
+    private Promise<?> retire(Table table) {
+        if (!table.runsPrograms()) return Promise.done();
         return storage.bestEffort(
-                Deferred.all(
+                Promise.all(
                         table.rules().slots().prefixes(),
                         slot ->
                                 storage.tryCall(
@@ -210,12 +215,12 @@ public final class TableChanges {
 
     /// The definition is read after the entry was, so the entry cannot be that of a later table
     /// with this name.
-    private Deferred<Boolean> dropIfUnchanged(Table table) {
+    private Promise<Boolean> dropIfUnchanged(Table table) {
         return catalog.find(table.name())
                 .then(now -> {
                     if (now.isEmpty() || !isSameStage(now.get(), table.definition()))
-                        return Deferred.of(false);
-                    Deferred<Boolean> dropped = new Deferred<>();
+                        return Promise.of(false);
+                    Promise<Boolean> dropped = new Promise<>();
                     storage.cluster()
                             .dropTable(
                                     table.entry(),
@@ -231,16 +236,16 @@ public final class TableChanges {
                 });
     }
 
-    private Deferred<Optional<TableDefinition>> fill(Table table) {
+    private Promise<Optional<TableDefinition>> fill(Table table) {
         TableDefinition.Progress progress = table.definition().progress();
         Iterator<Bytes> slots = table.rules().slots().prefixes().iterator();
-        return Deferred.all(
+        return Promise.all(
                         Collections.nCopies(FILL_LANES, slots),
                         rest ->
-                                Deferred.until(() ->
+                                Promise.until(() ->
                                         rest.hasNext()
                                                 ? fill(table, rest.next()).map(_ -> false)
-                                                : Deferred.of(true)))
+                                                : Promise.of(true)))
                 .then(_ ->
                         record(
                                 table.definition(),
@@ -250,9 +255,9 @@ public final class TableChanges {
                                                 : now));
     }
 
-    private Deferred<Deferred.Done> fill(Table table, Bytes slot) {
+    private Promise<Nothing> fill(Table table, Bytes slot) {
         TableDefinition.Progress progress = table.definition().progress();
-        return Deferred.until(() ->
+        return Promise.until(() ->
                 background
                         .call(
                                 table,
@@ -263,12 +268,12 @@ public final class TableChanges {
                                         progress.fillingIndex()))
                         .then(isFilled ->
                                 progress.fillingIndex() == 0
-                                        ? Deferred.of(isFilled)
+                                        ? Promise.of(isFilled)
                                         : delivery.drain(table, slot).map(_ -> isFilled)));
     }
 
-    private Deferred<Optional<TableDefinition>> dropIndex(Table table, SecondaryIndex index) {
-        return Deferred.all(
+    private Promise<Optional<TableDefinition>> dropIndex(Table table, SecondaryIndex index) {
+        return Promise.all(
                         table.rules().slots().prefixes(),
                         slot -> {
                             Bytes entries = slot.concat(RowKeys.space(index.id()));
@@ -290,12 +295,12 @@ public final class TableChanges {
     }
 
     /// The read before it checks the incarnation, which a deletion of a range does not know.
-    private Deferred<Deferred.Done> deleteRange(Table table, KeyRange range) {
+    private Promise<Nothing> deleteRange(Table table, KeyRange range) {
         KeyRange[] rest = {range};
         return background
                 .call(table, QueuePrograms.read(table.rules(), Partitions.prefixOf(range.from())))
                 .then(_ ->
-                        Deferred.until(() ->
+                        Promise.until(() ->
                                 background
                                         .output(
                                                 table.entry().id(),
@@ -314,7 +319,7 @@ public final class TableChanges {
 
     /// Notes a finished step, unless the table has been replaced or has changed its state
     /// meanwhile.
-    private Deferred<Optional<TableDefinition>> record(
+    private Promise<Optional<TableDefinition>> record(
             TableDefinition definition, UnaryOperator<TableDefinition> change) {
         return catalog.change(
                 definition.name(),

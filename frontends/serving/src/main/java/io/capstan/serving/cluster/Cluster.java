@@ -1,8 +1,8 @@
 package io.capstan.serving.cluster;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
 import io.capstan.client.Requests;
-import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
@@ -49,7 +49,7 @@ public interface Cluster {
     /// not write returns before it has buffered anything.
     <T> void transact(
             TransactionOptions options,
-            Function<TransactionCore, AsyncResult<T>> program,
+            Function<TransactionCore, Promise<T>> program,
             Consumer<T> committed,
             Consumer<Outcome> failed);
 

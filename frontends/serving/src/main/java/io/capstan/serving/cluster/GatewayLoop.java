@@ -1,5 +1,7 @@
 package io.capstan.serving.cluster;
 
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +25,18 @@ public interface GatewayLoop {
     /// touch anything that the loop changes. If it throws, `failed` gets the exception. It gets
     /// [NodeBusy] if too much work waits.
     <T> void offload(Supplier<T> work, Consumer<T> then, Consumer<RuntimeException> failed);
+
+    default <T> Promise<T> offload(Supplier<T> work) {
+        Promise<T> result = new Promise<>();
+        offload(work, result::complete, result::fail);
+        return result;
+    }
+
+    default Promise<Nothing> pause(Duration time) {
+        Promise<Nothing> over = new Promise<>();
+        var _ = schedule(time, () -> over.complete(Nothing.NOTHING));
+        return over;
+    }
 
     /// Logs an exception that shows a defect in Capstan. A simulation fails.
     void reportDefect(Throwable defect);

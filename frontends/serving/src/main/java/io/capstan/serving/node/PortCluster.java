@@ -1,8 +1,8 @@
 package io.capstan.serving.node;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Promise;
 import io.capstan.client.Requester;
-import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
@@ -33,15 +33,15 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
     @Override
     public <T> void transact(
             TransactionOptions options,
-            Function<TransactionCore, AsyncResult<T>> program,
+            Function<TransactionCore, Promise<T>> program,
             Consumer<T> committed,
             Consumer<Outcome> failed) {
         TransactionId id =
                 new TransactionId(
                         Math.max(loop.wallMillis(), view.time().millis()), loop.randomLong());
         run(
-                AsyncResult.from(() ->
-                        AsyncResult.of(
+                Promise.from(() ->
+                        Promise.of(
                                 TransactionCore.begin(
                                         this, id, options, TransactionLimits.MAX_PART_ROWS))),
                 program,
@@ -50,16 +50,17 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
     }
 
     private <T> void run(
-            AsyncResult<TransactionCore> begun,
-            Function<TransactionCore, AsyncResult<T>> program,
+            Promise<TransactionCore> begun,
+            Function<TransactionCore, Promise<T>> program,
             Consumer<T> committed,
             Consumer<TransactionFailure> failed) {
         begun.whenDone(
                 transaction ->
-                        AsyncResult.from(() -> program.apply(transaction))
+                        Promise.from(() -> program.apply(transaction))
                                 .then(value -> transaction.commit().map(_ -> value))
                                 .whenDone(
                                         committed,
+                                        TransactionFailure.class,
                                         failure -> {
                                             transaction.rollback();
                                             if (transaction.canRunAgain())
@@ -70,6 +71,7 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
                                                         failed);
                                             else failed.accept(failure);
                                         }),
+                TransactionFailure.class,
                 failed);
     }
 

@@ -2,6 +2,7 @@ package io.capstan.sim.copy;
 
 import io.capstan.client.Requests;
 import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -83,7 +84,9 @@ final class RowPairs {
         List<TableEntry> both = List.of(copied, table(CopyPlan.OTHER));
         for (TableEntry each : random.nextBoolean() ? both : both.reversed())
             transaction.write(each, new Mutation.Put(key, key));
-        transaction.commit().whenDone(_ -> ended(key, true), _ -> ended(key, false));
+        transaction
+                .commit()
+                .whenDone(_ -> ended(key, true), TransactionFailure.class, _ -> ended(key, false));
     }
 
     private void ended(Bytes key, boolean isDone) {

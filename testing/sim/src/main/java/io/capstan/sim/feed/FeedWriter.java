@@ -1,8 +1,9 @@
 package io.capstan.sim.feed;
 
+import io.capstan.client.Promise;
 import io.capstan.client.Requests;
-import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -118,12 +119,13 @@ final class FeedWriter {
                             });
         CommitProtocol protocol =
                 random.chance(0.3) ? CommitProtocol.THREE_PHASE : CommitProtocol.TWO_PHASE;
-        AsyncResult.from(() -> core.commit(protocol))
+        Promise.from(() -> core.commit(protocol))
                 .whenDone(
                         time -> {
                             acknowledged(write, time);
                             end.accept(ClientOperation.Result.OK);
                         },
+                        TransactionFailure.class,
                         failure -> {
                             write.wasRefused = failure.outcome() instanceof Outcome.Refused;
                             core.rollback();

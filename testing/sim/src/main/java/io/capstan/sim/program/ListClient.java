@@ -1,9 +1,10 @@
 package io.capstan.sim.program;
 
+import io.capstan.client.Promise;
 import io.capstan.client.Requests;
-import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.LockedRows;
 import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -164,7 +165,7 @@ final class ListClient {
                                 end.accept(ClientOperation.Result.UNKNOWN);
                             });
         List<Runnable> ifCommitted = new ArrayList<>();
-        AsyncResult.forEach(lists, list -> appendIn(core, list, number, ifCommitted))
+        Promise.forEach(lists, list -> appendIn(core, list, number, ifCommitted))
                 .then(_ -> core.commit())
                 .whenDone(
                         _ -> {
@@ -172,6 +173,7 @@ final class ListClient {
                             run.marks().accept(ProgramsPlan.Mark.TRANSACTION_BESIDE_PROGRAMS);
                             end.accept(ClientOperation.Result.OK);
                         },
+                        TransactionFailure.class,
                         failure -> {
                             if (failure.outcome() instanceof Outcome.Refused)
                                 lists.forEach(list -> list.hadNoEffect(number));
@@ -180,11 +182,11 @@ final class ListClient {
                         });
     }
 
-    private AsyncResult<AsyncResult.Nothing> appendIn(
+    private Promise<Promise.Nothing> appendIn(
             TransactionCore core, ListHistory list, long number, List<Runnable> ifCommitted) {
         Bytes key = ListPrograms.lengthKey(list.partition);
         long before = list.knownLength();
-        AsyncResult<Map<Bytes, Row>> read =
+        Promise<Map<Bytes, Row>> read =
                 random.nextBoolean()
                         ? core.get(table, List.of(key))
                         : core.lock(table, List.of(key), LockMode.EXCLUSIVE, WaitPolicy.WAIT)
@@ -199,7 +201,7 @@ final class ListClient {
                             Bytes.ofLong(number)));
             core.write(table, new Mutation.Put(key, Bytes.ofLong(position + 1)));
             ifCommitted.add(() -> list.appended(number, position, before));
-            return AsyncResult.Nothing.NOTHING;
+            return Promise.Nothing.NOTHING;
         });
     }
 

@@ -2,8 +2,8 @@ package io.capstan.sim.transaction;
 
 import io.capstan.checker.history.Value;
 import io.capstan.checker.transaction.Step;
-import io.capstan.client.transaction.AsyncResult;
-import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
 import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.core.Bytes;
@@ -44,17 +44,17 @@ final class ProgramRun {
         this.uniqueValues = uniqueValues;
     }
 
-    AsyncResult<Nothing> readAll() {
+    Promise<Nothing> readAll() {
         if (group.program() == Program.LOCKED_APPEND)
-            return AsyncResult.forEach(group.keys(), this::read);
+            return Promise.forEach(group.keys(), this::read);
         boolean scans = group.program() == Program.PHANTOM || random.chance(0.2);
         List<TableEntry> tables = random.nextBoolean() ? group.tables() : group.tables().reversed();
-        return AsyncResult.forEach(
+        return Promise.forEach(
                 tables,
                 table -> {
                     List<TableKey> keys =
                             group.keys().stream().filter(key -> key.table().equals(table)).toList();
-                    AsyncResult<Map<Bytes, Row>> found =
+                    Promise<Map<Bytes, Row>> found =
                             scans
                                     ? scan(table, Bytes.EMPTY, new TreeMap<>())
                                     : transaction.get(
@@ -73,7 +73,7 @@ final class ProgramRun {
     }
 
     /// Writes at least one row.
-    AsyncResult<Nothing> update() {
+    Promise<Nothing> update() {
         return switch (group.program()) {
             case BANK -> {
                 long amount = random.between(1, 2);
@@ -85,7 +85,7 @@ final class ProgramRun {
                 yield readAll().then(_ -> write(key));
             }
             case LIST_APPEND, LOCKED_APPEND, RW_REGISTER ->
-                    AsyncResult.forEach(
+                    Promise.forEach(
                                     Stream.generate(this::anyKey).limit(random.below(4)).toList(),
                                     key -> random.nextBoolean() ? read(key) : write(key))
                             .then(_ -> write(anyKey()));
@@ -96,26 +96,26 @@ final class ProgramRun {
         return random.pick(group.keys());
     }
 
-    private AsyncResult<Map<Bytes, Row>> scan(TableEntry table, Bytes more, Map<Bytes, Row> rows) {
+    private Promise<Map<Bytes, Row>> scan(TableEntry table, Bytes more, Map<Bytes, Row> rows) {
         return transaction
                 .scan(table, group.prefix(), group.prefix().prefixEnd(), 2, more, false)
                 .then(page -> {
                     page.rows().forEach(row -> rows.put(row.key(), row));
                     return page.more().isEmpty()
-                            ? AsyncResult.of(rows)
+                            ? Promise.of(rows)
                             : scan(table, page.more(), rows);
                 });
     }
 
-    private AsyncResult<Nothing> read(TableKey key) {
-        AsyncResult<Bytes> value =
+    private Promise<Nothing> read(TableKey key) {
+        Promise<Bytes> value =
                 group.program() == Program.LOCKED_APPEND
                         ? lock(key, random.chance(0.7) ? LockMode.SHARED : LockMode.EXCLUSIVE)
                         : get(key);
         return value.map(stored -> observed(Step.read(key.name(), group.valueOf(stored))));
     }
 
-    private AsyncResult<Nothing> write(TableKey key) {
+    private Promise<Nothing> write(TableKey key) {
         if (random.chance(UNDONE_WRITES)) {
             Savepoint before = transaction.savepoint();
             put(anyKey(), Bytes.ofLong(-1));
@@ -124,7 +124,7 @@ final class ProgramRun {
         long value = uniqueValues.getAsLong();
         if (group.program() == Program.RW_REGISTER) {
             put(key, Bytes.ofLong(value));
-            return AsyncResult.of(observed(Step.write(key.name(), Value.of(value))));
+            return Promise.of(observed(Step.write(key.name(), Value.of(value))));
         }
         return getToWrite(key)
                 .map(list -> {
@@ -133,7 +133,7 @@ final class ProgramRun {
                 });
     }
 
-    private AsyncResult<Nothing> add(TableKey account, long amount) {
+    private Promise<Nothing> add(TableKey account, long amount) {
         return getToWrite(account)
                 .map(stored -> {
                     long balance = amount + (stored.isEmpty() ? 0 : stored.longAt(0));
@@ -144,15 +144,15 @@ final class ProgramRun {
                 });
     }
 
-    private AsyncResult<Bytes> getToWrite(TableKey key) {
+    private Promise<Bytes> getToWrite(TableKey key) {
         return random.chance(LOCKED_WRITES) ? lock(key, LockMode.EXCLUSIVE) : get(key);
     }
 
-    private AsyncResult<Bytes> get(TableKey key) {
+    private Promise<Bytes> get(TableKey key) {
         return transaction.get(key.table(), List.of(key.key())).map(rows -> valueIn(rows, key));
     }
 
-    private AsyncResult<Bytes> lock(TableKey key, LockMode mode) {
+    private Promise<Bytes> lock(TableKey key, LockMode mode) {
         return transaction
                 .lock(key.table(), List.of(key.key()), mode, WaitPolicy.WAIT)
                 .map(locked -> valueIn(locked.rows(), key));

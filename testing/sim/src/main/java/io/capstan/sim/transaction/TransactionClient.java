@@ -2,7 +2,7 @@ package io.capstan.sim.transaction;
 
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.checker.transaction.Step;
-import io.capstan.client.transaction.AsyncResult;
+import io.capstan.client.Promise;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
@@ -109,12 +109,15 @@ final class TransactionClient {
                     new ProgramRun(core, group, new Randomness(programSeed), recorder::nextNumber);
             steps = program.steps;
             invoked = port.monotonicNanos();
-            AsyncResult.from(onlyReads ? program::readAll : program::update)
+            Promise.from(onlyReads ? program::readAll : program::update)
                     .then(_ -> commit(core))
-                    .whenDone(this::committed, failure -> failed(core, failure));
+                    .whenDone(
+                            this::committed,
+                            TransactionFailure.class,
+                            failure -> failed(core, failure));
         }
 
-        private AsyncResult<HybridTime> commit(TransactionCore core) {
+        private Promise<HybridTime> commit(TransactionCore core) {
             if (random.chance(NODE_CHANGES))
                 port.schedule(
                         Duration.ofNanos(random.below(10 * MILLI)), port.client()::switchNode);
@@ -137,7 +140,7 @@ final class TransactionClient {
                 return;
             }
             record(OperationOutcome.FAIL, failure.outcome().toString());
-            core.nextRun().whenDone(this::run, _ -> {});
+            core.nextRun().whenDone(this::run, TransactionFailure.class, _ -> {});
         }
 
         private void crash() {
