@@ -103,10 +103,7 @@ public final class AppendHandler {
 
     /// Acknowledges everything up to `match` once it is durable here.
     public void acknowledge(ActorAddress to, long match) {
-        state.respond(
-                state.log.ticketCovering(match),
-                to,
-                state.messages.appendResponse(state.term(), match));
+        state.respond(state.log.ticketCovering(match), to, state.acknowledgement(match));
     }
 
     /// Rejects an append with a hint, so that the leader goes back by whole terms.
@@ -118,7 +115,7 @@ public final class AppendHandler {
         state.respond(
                 0,
                 from,
-                state.messages.appendRejected(
+                new LogMessage.AppendRejected(
                         state.term(),
                         request.previousIndex(),
                         hint,

@@ -68,7 +68,7 @@ final class DigestReads {
         ReplicaId leader = state.leader();
         if (!state.quiescent || leader.isNone() || leader.equals(state.self)) return;
         state.out.send(
-                state.addressOf(leader), state.messages.readIndexRequest(state.term(), WAKE_UP));
+                state.addressOf(leader), new LogMessage.ReadIndexRequest(state.term(), WAKE_UP));
     }
 
     /// Answers the requests whose time is closed now.

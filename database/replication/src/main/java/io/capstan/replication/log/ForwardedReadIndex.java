@@ -50,7 +50,7 @@ final class ForwardedReadIndex {
         correlationId = nextCorrelationId();
         state.out.send(
                 state.addressOf(leader),
-                state.messages.readIndexRequest(state.term(), correlationId));
+                new LogMessage.ReadIndexRequest(state.term(), correlationId));
     }
 
     private long nextCorrelationId() {

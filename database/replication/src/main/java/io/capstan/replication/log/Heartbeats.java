@@ -49,7 +49,7 @@ public final class Heartbeats {
         replica.replication.closeTimestamp(leader);
         long round = leader.lease.begin(state.now);
         LogMessage.Heartbeat heartbeat =
-                state.messages.heartbeat(
+                new LogMessage.Heartbeat(
                         state.term(),
                         round,
                         replica.commitForFollowers(),
@@ -82,7 +82,7 @@ public final class Heartbeats {
         state.respond(
                 0,
                 from,
-                state.messages.heartbeatResponse(
+                new LogMessage.HeartbeatResponse(
                         state.term(),
                         heartbeat.round(),
                         state.verified,

@@ -125,7 +125,7 @@ public final class LeadershipTransfer {
 
     private void offerTo(Progress successor) {
         state.out.publish(new ActorEvent.LeadershipOffered(state.term()));
-        state.out.send(successor.address, state.messages.timeoutNow(state.term()));
+        state.out.send(successor.address, new LogMessage.TimeoutNow(state.term()));
     }
 
     public void timerFired() {

@@ -60,7 +60,7 @@ public final class LogMessageCodec {
         }
     }
 
-    private static WireWriter begin(WireWriter out, int kind, LogMessage message) {
+    public static WireWriter begin(WireWriter out, int kind, TermMessage message) {
         return out.u8(kind).varint(message.term());
     }
 
@@ -77,14 +77,15 @@ public final class LogMessageCodec {
     }
 
     /// Reads the fields that follow `kind` and `term`.
-    public static LogMessage read(int kind, long term, WireReader in, LogMessages messages) {
+    public static LogMessage read(int kind, long term, WireReader in) {
         return switch (kind) {
-            case APPEND_REQUEST -> readAppend(term, in, messages);
-            case APPEND_RESPONSE -> messages.appendResponse(term, in.varint());
+            case APPEND_REQUEST -> readAppend(term, in);
+            case APPEND_RESPONSE -> new LogMessage.AppendResponse(term, in.varint());
             case APPEND_REJECTED ->
-                    messages.appendRejected(term, in.varint(), in.varint(), in.varint(), in.bool());
+                    new LogMessage.AppendRejected(
+                            term, in.varint(), in.varint(), in.varint(), in.bool());
             case HEARTBEAT ->
-                    messages.heartbeat(
+                    new LogMessage.Heartbeat(
                             term,
                             in.varint(),
                             in.varint(),
@@ -93,19 +94,20 @@ public final class LogMessageCodec {
                             in.varint(),
                             in.bool());
             case HEARTBEAT_RESPONSE ->
-                    messages.heartbeatResponse(
+                    new LogMessage.HeartbeatResponse(
                             term, in.varint(), in.varint(), in.varint(), in.bool());
-            case READ_INDEX_REQUEST -> messages.readIndexRequest(term, in.varint());
+            case READ_INDEX_REQUEST -> new LogMessage.ReadIndexRequest(term, in.varint());
             case READ_INDEX_RESPONSE ->
-                    messages.readIndexResponse(term, in.varint(), in.varint(), in.bool());
+                    new LogMessage.ReadIndexResponse(term, in.varint(), in.varint(), in.bool());
             case SNAPSHOT_REQUEST ->
-                    messages.snapshotRequest(
+                    new LogMessage.SnapshotRequest(
                             term,
                             in.i64(),
                             new HybridTime(in.i64()),
                             SnapshotChunkCodec.INSTANCE.read(in));
-            case SNAPSHOT_RESPONSE -> messages.snapshotResponse(term, in.i64(), chunkNumber(in));
-            case TIMEOUT_NOW -> messages.timeoutNow(term);
+            case SNAPSHOT_RESPONSE ->
+                    new LogMessage.SnapshotResponse(term, in.i64(), chunkNumber(in));
+            case TIMEOUT_NOW -> new LogMessage.TimeoutNow(term);
             default -> throw new MalformedDataException("unknown message kind " + kind);
         };
     }
@@ -117,7 +119,7 @@ public final class LogMessageCodec {
         return (int) number;
     }
 
-    private static LogMessage readAppend(long term, WireReader in, LogMessages messages) {
+    private static LogMessage readAppend(long term, WireReader in) {
         long previousIndex = in.varint();
         long previousTerm = in.varint();
         long commit = in.varint();
@@ -126,7 +128,7 @@ public final class LogMessageCodec {
         int count = in.count();
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) entries.add(follower(in, previousIndex + i + 1, term));
-        return messages.appendRequest(
+        return new LogMessage.AppendRequest(
                 term, previousIndex, previousTerm, entries, commit, closed, closedIndex);
     }
 

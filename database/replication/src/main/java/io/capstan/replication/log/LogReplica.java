@@ -19,7 +19,6 @@ import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.ActorStatus;
-import io.capstan.kernel.actor.Message;
 import io.capstan.kernel.actor.Outbox;
 import io.capstan.kernel.actor.Replica;
 import io.capstan.kernel.actor.ReplicaRole;
@@ -43,11 +42,11 @@ import java.util.function.BiConsumer;
 /// | Who leads? | implements [#leaderTimedOut] and [#takeOver], and tells [Leadership] the result |
 /// | What is committed? | may override [#quorum] and [#committable] |
 /// | Is the leader still the only one? | may override [#quorum], [#confirmedRound] and [#hasLease] |
-/// | What is sent? | gives its [LogMessages] to the state, and implements [#received] |
+/// | What is sent? | declares its own messages as `M`, and implements [#received] |
 ///
 /// The replica starts with its first input, whichever that is. The host sends one as soon as the
 /// replica exists (the timer [Timer#START]), because only a step can set timers.
-public abstract class LogReplica<M extends Message> implements Replica<M> {
+public abstract class LogReplica<M extends TermMessage> implements Replica<TermMessage> {
     public final LogState state;
     public final ElectionTimer electionTimer;
     public final Leadership leadership;
@@ -88,8 +87,7 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
 
     // ------------------------------------------------------------------ what the protocol decides
 
-    /// A message has arrived. Shared ones go to [#receivedShared]; before any other is handled,
-    /// [Quiescence#received] must see it.
+    /// One of the protocol's own messages has arrived. [Quiescence#received] must see it first.
     protected abstract void received(ActorAddress from, M message);
 
     /// No leader was heard for an election timeout, and no promise binds the replica.
@@ -172,28 +170,29 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
     // ------------------------------------------------------------------ inputs
 
     @Override
-    public void on(CurrentTime now, ActorInput<M> input, Outbox<M> out) {
+    public void on(CurrentTime now, ActorInput<TermMessage> input, Outbox<TermMessage> out) {
         state.enter(now, out);
         if (!started) start();
         switch (input) {
-            case ActorInput.MessageReceived<M>(ActorAddress from, M message) ->
-                    received(from, message);
-            case ActorInput.RequestReceived<M>(Request request) -> requested(request);
-            case ActorInput.TimerFired<M>(Timer timer) -> fired(timer);
-            case ActorInput.RecordsDurable<M>(long ticket) -> persisted(ticket);
-            case ActorInput.EntriesApplied<M>(Position upTo, var _) -> applied(upTo.index());
-            case ActorInput.FetchCompleted<M>(long ticket, FetchResult answer) ->
+            case ActorInput.MessageReceived<TermMessage>(ActorAddress from, var message) ->
+                    route(from, message);
+            case ActorInput.RequestReceived<TermMessage>(Request request) -> requested(request);
+            case ActorInput.TimerFired<TermMessage>(Timer timer) -> fired(timer);
+            case ActorInput.RecordsDurable<TermMessage>(long ticket) -> persisted(ticket);
+            case ActorInput.EntriesApplied<TermMessage>(Position upTo, var _) ->
+                    applied(upTo.index());
+            case ActorInput.FetchCompleted<TermMessage>(long ticket, FetchResult answer) ->
                     fetched(ticket, answer);
-            case ActorInput.PeerLivenessChanged<M> peer ->
+            case ActorInput.PeerLivenessChanged<TermMessage> peer ->
                     quiescence.livenessChanged(peer.node(), peer.liveness());
-            case ActorInput.PressureChanged<M>(ResourcePressure pressure) ->
+            case ActorInput.PressureChanged<TermMessage>(ResourcePressure pressure) ->
                     pressureChanged(pressure);
-            case ActorInput.PolicyChanged<M>(PolicyChange change) ->
+            case ActorInput.PolicyChanged<TermMessage>(PolicyChange change) ->
                     state.commitWait = change.replicaPolicy().commitWait();
-            case ActorInput.DescriptorChanged<M>(ShardDescriptor descriptor) ->
+            case ActorInput.DescriptorChanged<TermMessage>(ShardDescriptor descriptor) ->
                     descriptorChanged(descriptor);
-            case ActorInput.EpochChanged<M>(Bytes row) -> epochChanged(row);
-            case ActorInput.CallAnswered<M>(RequestId id, Outcome outcome) ->
+            case ActorInput.EpochChanged<TermMessage>(Bytes row) -> epochChanged(row);
+            case ActorInput.CallAnswered<TermMessage>(RequestId id, Outcome outcome) ->
                     callAnswered(id, outcome);
         }
     }
@@ -214,9 +213,20 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
     /// The first step has begun.
     protected void started() {}
 
-    protected final void receivedShared(ActorAddress from, LogMessage message) {
+    @SuppressWarnings("unchecked") // the protocol's codec reads no other messages
+    private void route(ActorAddress from, TermMessage message) {
+        if (message instanceof LogMessage shared) receivedShared(from, shared);
+        else received(from, (M) message);
+    }
+
+    protected void receivedShared(ActorAddress from, LogMessage message) {
+        if (admits(from, message)) dispatch(from, message);
+    }
+
+    /// Wakes the replica and applies the rule of terms. Returns whether to handle the message.
+    protected final boolean admits(ActorAddress from, LogMessage message) {
         quiescence.received(message);
-        if (acceptsTerm(from, message)) dispatch(from, message);
+        return acceptsTerm(from, message);
     }
 
     /// Handles a shared message of the current term.
@@ -258,11 +268,11 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
             state.respond(
                     0,
                     from,
-                    state.messages.readIndexResponse(
+                    new LogMessage.ReadIndexResponse(
                             state.term(), request.correlationId(), 0, false));
         } else if (isFromLeader(message)) {
             state.mark(LogMark.STALE_LEADER_TOLD);
-            state.respond(0, from, state.messages.heartbeatResponse(state.term(), 0, 0, 0, false));
+            state.respond(0, from, new LogMessage.HeartbeatResponse(state.term(), 0, 0, 0, false));
         }
         return false;
     }

@@ -43,6 +43,7 @@ public final class LogReplication {
     private final ToLongFunction<ReplicaId> matchIndexes = this::matchIndexOf;
     private boolean flushing;
     private LogMessage.@Nullable AppendRequest lastRequest;
+    private @Nullable TermMessage lastMessage;
 
     public LogReplication(LogReplica<?> replica, LogState state) {
         this.replica = replica;
@@ -211,15 +212,17 @@ public final class LogReplication {
     private void send(Leader leader, Progress peer, List<Entry> entries) {
         long previous = peer.next() - 1;
         LogMessage.AppendRequest request = lastRequest;
+        TermMessage message = lastMessage;
         // Members at the same position get the same message object, so it is encoded only once.
         if (request == null
+                || message == null
                 || request.term() != state.term()
                 || request.previousIndex() != previous
                 || request.entries().size() != entries.size()
                 || request.commit() != replica.commitForFollowers()) {
             closeTimestamp(leader);
             request =
-                    state.messages.appendRequest(
+                    new LogMessage.AppendRequest(
                             state.term(),
                             previous,
                             state.log.termAt(previous),
@@ -227,9 +230,11 @@ public final class LogReplication {
                             replica.commitForFollowers(),
                             leader.closed,
                             state.log.lastIndex());
+            message = state.messageFor(request);
             lastRequest = request;
+            lastMessage = message;
         }
-        state.out.send(peer.address, request);
+        state.out.send(peer.address, message);
         int bytes = 0;
         for (int i = 0; i < entries.size(); i++) bytes += entries.get(i).weight();
         peer.sent(previous + entries.size(), bytes, leader.lease.lastRound());

@@ -10,7 +10,6 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
-import io.capstan.kernel.actor.Message;
 import io.capstan.kernel.actor.Outbox;
 import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.kernel.actor.Timer;
@@ -42,7 +41,6 @@ public class LogState {
     public static final Timer SNAPSHOT = new Timer("snapshot");
     public static final Timer TRANSFER = new Timer("transfer");
 
-    public final LogMessages messages;
     public final ReplicaId self;
     public final NodeId node;
     public final ReplicationOptions options;
@@ -79,7 +77,7 @@ public class LogState {
     public boolean hadContact;
 
     public CurrentTime now;
-    public Outbox<Message> out;
+    public Outbox<TermMessage> out;
 
     private long hardTicket;
     private long durableTicket;
@@ -88,22 +86,16 @@ public class LogState {
     private ReplicaId publishedLeader = ReplicaId.NONE;
     private long publishedTerm = -1;
 
-    public LogState(ReplicaContext context, RecoveredState recovered, LogMessages messages) {
+    public LogState(ReplicaContext context, RecoveredState recovered) {
         this(
                 context,
                 recovered,
-                messages,
                 recovered.hardState().map(HardState::decoded).orElse(HardState.NONE));
     }
 
     /// For a protocol that overrides [#encode], and has read the shared part of its hard state.
     @SuppressWarnings("NullAway.Init") // now and out are set before every step
-    protected LogState(
-            ReplicaContext context,
-            RecoveredState recovered,
-            LogMessages messages,
-            HardState read) {
-        this.messages = messages;
+    protected LogState(ReplicaContext context, RecoveredState recovered, HardState read) {
         self = context.self();
         node = context.node();
         options = context.options();
@@ -126,10 +118,19 @@ public class LogState {
     }
 
     /// Begins a step.
-    @SuppressWarnings("unchecked") // `messages` creates only messages of the outbox's protocol
-    public void enter(CurrentTime stepNow, Outbox<? extends Message> stepOut) {
+    public void enter(CurrentTime stepNow, Outbox<TermMessage> stepOut) {
         now = stepNow;
-        out = (Outbox<Message>) stepOut;
+        out = stepOut;
+    }
+
+    /// The message that carries `request`. A protocol may add fields of its own.
+    public TermMessage messageFor(LogMessage.AppendRequest request) {
+        return request;
+    }
+
+    /// The message that acknowledges the log up to `match`.
+    public TermMessage acknowledgement(long match) {
+        return new LogMessage.AppendResponse(term(), match);
     }
 
     public long term() {
@@ -211,7 +212,7 @@ public class LogState {
 
     /// Sends a message once the hard state and everything up to `ticket` is durable (0: only the
     /// hard state).
-    public void respond(long ticket, ActorAddress to, Message message) {
+    public void respond(long ticket, ActorAddress to, TermMessage message) {
         long awaited = Math.max(ticket, hardTicket);
         if (isDurable(awaited)) out.send(to, message);
         else out.sendWhenDurable(awaited, to, message);

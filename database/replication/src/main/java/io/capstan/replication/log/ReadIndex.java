@@ -84,7 +84,7 @@ final class ReadIndex {
         state.respond(
                 0,
                 there.from(),
-                state.messages.readIndexResponse(
+                new LogMessage.ReadIndexResponse(
                         state.term(), there.correlationId(), index, granted));
     }
 

@@ -128,11 +128,11 @@ public final class SnapshotReceiver {
         state.out.sendWhenDurable(
                 ticket,
                 from,
-                state.messages.snapshotResponse(state.term(), request.stream(), next));
+                new LogMessage.SnapshotResponse(state.term(), request.stream(), next));
     }
 
     private void answer(ActorAddress to, long asked, int nextChunk) {
-        state.respond(0, to, state.messages.snapshotResponse(state.term(), asked, nextChunk));
+        state.respond(0, to, new LogMessage.SnapshotResponse(state.term(), asked, nextChunk));
     }
 
     public void persisted() {

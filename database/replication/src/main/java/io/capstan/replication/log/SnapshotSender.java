@@ -99,7 +99,7 @@ public final class SnapshotSender {
         throttled = true;
         state.out.send(
                 peer.address,
-                state.messages.snapshotRequest(
+                new LogMessage.SnapshotRequest(
                         state.term(), stream.id, state.log.lastStamp(), chunk));
     }
 

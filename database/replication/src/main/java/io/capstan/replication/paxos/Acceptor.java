@@ -34,7 +34,7 @@ final class Acceptor {
         this.state = state;
     }
 
-    void on(ActorAddress from, PaxosMessage.Accept accept) {
+    void on(ActorAddress from, LogMessage.AppendRequest accept, long firstSlot) {
         replica.leadership.leaderHeard(from.replica());
         if (replica.snapshotReceiver.isInstalling()) return;
         if (state.uninitialized) {
@@ -45,7 +45,7 @@ final class Acceptor {
             learn(accept.previousIndex(), accept.previousTerm());
         if (!state.diskLevel.takesDeletions() && !accept.entries().isEmpty()) return;
         if (accept.previousIndex() <= state.verified) {
-            acceptInOrder(accept);
+            acceptInOrder(accept, firstSlot);
         } else if (mayAcceptOutOfOrder(accept.entries())) {
             state.mark(PaxosMark.SLOT_ACCEPTED_OUT_OF_ORDER);
             for (Entry entry : accept.entries()) state.detached.put(entry.index(), inBallot(entry));
@@ -70,14 +70,14 @@ final class Acceptor {
         replica.applier.commitTo(slot);
     }
 
-    private void acceptInOrder(PaxosMessage.Accept accept) {
+    private void acceptInOrder(LogMessage.AppendRequest accept, long firstSlot) {
         List<Entry> next = new ArrayList<>(accept.entries().size());
         for (Entry entry : accept.entries())
             if (entry.index() > state.verified) next.add(inBallot(entry));
         if (!state.detached.isEmpty()) addDetachedThatFollow(next);
 
-        boolean changed = !next.isEmpty() && write(next, accept.firstSlot());
-        if (state.established < state.term() && state.verified >= accept.firstSlot()) {
+        boolean changed = !next.isEmpty() && write(next, firstSlot);
+        if (state.established < state.term() && state.verified >= firstSlot) {
             state.established = state.term();
             state.detached.values().removeIf(entry -> entry.term() < state.term());
             changed = true;
@@ -146,12 +146,12 @@ final class Acceptor {
         return ranges;
     }
 
-    private void reject(ActorAddress from, PaxosMessage.Accept accept) {
+    private void reject(ActorAddress from, LogMessage.AppendRequest accept) {
         state.mark(PaxosMark.ACCEPT_REJECTED);
         state.respond(
                 0,
                 from,
-                new PaxosMessage.AcceptRejected(
+                new LogMessage.AppendRejected(
                         state.term(),
                         accept.previousIndex(),
                         state.verified,

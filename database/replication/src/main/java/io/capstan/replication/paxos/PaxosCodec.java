@@ -1,5 +1,7 @@
 package io.capstan.replication.paxos;
 
+import static io.capstan.replication.log.LogMessageCodec.begin;
+
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
@@ -8,6 +10,7 @@ import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.wire.EntryCodec;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogMessageCodec;
+import io.capstan.replication.log.TermMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +18,7 @@ import java.util.List;
 /// Encodes the messages of Paxos: a kind, the sender's ballot, then the fields of that kind in
 /// order. What Paxos adds to a shared message follows its shared fields. A number never changes its
 /// meaning.
-enum PaxosCodec implements Codec<PaxosMessage> {
+enum PaxosCodec implements Codec<TermMessage> {
     INSTANCE;
 
     private static final int PRE_VOTE = 1;
@@ -24,7 +27,12 @@ enum PaxosCodec implements Codec<PaxosMessage> {
     private static final int PROMISE = 4;
 
     @Override
-    public void write(PaxosMessage value, WireWriter out) {
+    public void write(TermMessage value, WireWriter out) {
+        if (value instanceof LogMessage shared) LogMessageCodec.write(shared, out);
+        else writeOwn((PaxosMessage) value, out);
+    }
+
+    private static void writeOwn(PaxosMessage value, WireWriter out) {
         switch (value) {
             case PaxosMessage.PreVote m ->
                     begin(out, PRE_VOTE, m)
@@ -42,20 +50,15 @@ enum PaxosCodec implements Codec<PaxosMessage> {
                 out.bool(m.more());
             }
             case PaxosMessage.Accept m -> {
-                LogMessageCodec.write(m, out);
+                LogMessageCodec.write(m.append(), out);
                 out.varint(m.firstSlot());
             }
             case PaxosMessage.Accepted m -> {
-                LogMessageCodec.write(m, out);
+                LogMessageCodec.write(m.inOrder(), out);
                 out.varint(m.beyond().size());
                 for (SlotRange range : m.beyond()) out.varint(range.first()).varint(range.last());
             }
-            case LogMessage shared -> LogMessageCodec.write(shared, out);
         }
-    }
-
-    private static WireWriter begin(WireWriter out, int kind, PaxosMessage message) {
-        return out.u8(kind).varint(message.term());
     }
 
     static void writeSlots(Collection<Entry> slots, WireWriter out) {
@@ -64,7 +67,7 @@ enum PaxosCodec implements Codec<PaxosMessage> {
     }
 
     @Override
-    public PaxosMessage read(WireReader in) {
+    public TermMessage read(WireReader in) {
         int kind = in.u8();
         long ballot = in.varint();
         return switch (kind) {
@@ -93,10 +96,11 @@ enum PaxosCodec implements Codec<PaxosMessage> {
         return promise;
     }
 
-    private static PaxosMessage readShared(int kind, long ballot, WireReader in) {
-        LogMessage shared = LogMessageCodec.read(kind, ballot, in, new PaxosMessages());
-        if (shared instanceof PaxosMessage.Accept accept) return accept.withFirstSlot(in.varint());
-        if (!(shared instanceof PaxosMessage.Accepted accepted)) return (PaxosMessage) shared;
+    private static TermMessage readShared(int kind, long ballot, WireReader in) {
+        LogMessage shared = LogMessageCodec.read(kind, ballot, in);
+        if (shared instanceof LogMessage.AppendRequest append)
+            return new PaxosMessage.Accept(append, in.varint());
+        if (!(shared instanceof LogMessage.AppendResponse accepted)) return shared;
         List<SlotRange> beyond = new ArrayList<>();
         for (int left = in.count(); left > 0; left--)
             beyond.add(new SlotRange(in.varint(), in.varint()));

@@ -7,6 +7,7 @@ import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.TermMessage;
 import java.util.TreeMap;
 
 /// Checks all replicas of one shard after every step.
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 /// - Agreement: replicas that have committed a slot have the same value and timestamp in it.
 /// - Timestamps rise from slot to slot.
 /// - The leader of the highest ballot has recovered the last committed slot.
-final class PaxosGroupInvariants implements GroupInvariants<PaxosMessage> {
+final class PaxosGroupInvariants implements GroupInvariants<TermMessage> {
     /// How many of the newest slots and ballots are compared.
     private static final int REMEMBERED = 1 << 12;
 
@@ -27,7 +28,7 @@ final class PaxosGroupInvariants implements GroupInvariants<PaxosMessage> {
     private final TreeMap<Long, Entry> committed = new TreeMap<>();
 
     @Override
-    public void checkAfterStep(ReplicaId id, Replica<PaxosMessage> stepped) {
+    public void checkAfterStep(ReplicaId id, Replica<TermMessage> stepped) {
         if (!(stepped instanceof PaxosReplica replica)) return;
         LogState state = replica.state;
         LastSeen before = lastSeen.put(id, new LastSeen(replica, state.term(), state.commit));

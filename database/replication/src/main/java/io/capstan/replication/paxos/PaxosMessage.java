@@ -1,18 +1,14 @@
 package io.capstan.replication.paxos;
 
-import io.capstan.core.time.HybridTime;
-import io.capstan.kernel.actor.Message;
 import io.capstan.kernel.log.Entry;
-import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import java.util.List;
 
 /// The messages between the replicas of a shard. `term` is always the highest ballot that the
 /// sender has promised. A *slot* is an index of the log, and an entry's term is the ballot in which
 /// it was accepted.
-public sealed interface PaxosMessage extends Message {
-    long term();
-
+public sealed interface PaxosMessage extends TermMessage {
     /// Asks whether the receiver would promise the next ballot. Changes no state.
     record PreVote(long term, long commit, long lastSlot, long lastBallot)
             implements PaxosMessage {}
@@ -44,68 +40,24 @@ public sealed interface PaxosMessage extends Message {
         }
     }
 
-    /// Phase 2a, for the slots directly after `previousIndex`. `firstSlot` is the first one for
-    /// which the leader's phase one found no value.
-    record Accept(
-            long term,
-            long previousIndex,
-            long previousTerm,
-            List<Entry> entries,
-            long commit,
-            HybridTime closed,
-            long closedIndex,
-            long firstSlot)
-            implements PaxosMessage, LogMessage.AppendRequest {
-        public Accept {
-            entries = List.copyOf(entries);
-        }
-
-        Accept withFirstSlot(long slot) {
-            return new Accept(
-                    term, previousIndex, previousTerm, entries, commit, closed, closedIndex, slot);
+    /// Phase 2a, for the slots of `append`. `firstSlot` is the first one for which the leader's
+    /// phase one found no value.
+    record Accept(LogMessage.AppendRequest append, long firstSlot) implements PaxosMessage {
+        @Override
+        public long term() {
+            return append.term();
         }
     }
 
     /// Phase 2b: the sender durably holds the leader's values for all slots up to `match`, and for
     /// those in `beyond`, which are ascending.
-    record Accepted(long term, long match, List<SlotRange> beyond)
-            implements PaxosMessage, LogMessage.AppendResponse {
+    record Accepted(long term, long match, List<SlotRange> beyond) implements PaxosMessage {
         public Accepted {
             beyond = List.copyOf(beyond);
         }
+
+        LogMessage.AppendResponse inOrder() {
+            return new LogMessage.AppendResponse(term, match);
+        }
     }
-
-    /// The sender cannot accept slots so far ahead, and needs those after `hintIndex` first.
-    record AcceptRejected(
-            long term, long rejectedIndex, long hintIndex, long hintTerm, boolean uninitialized)
-            implements PaxosMessage, LogMessage.AppendRejected {}
-
-    // The others are explained in LogMessage.
-
-    record Heartbeat(
-            long term,
-            long round,
-            long commit,
-            HybridTime closed,
-            long closedIndex,
-            long lastIndex,
-            boolean quiesce)
-            implements PaxosMessage, LogMessage.Heartbeat {}
-
-    record HeartbeatResponse(long term, long round, long received, long durable, boolean quiesced)
-            implements PaxosMessage, LogMessage.HeartbeatResponse {}
-
-    record ReadIndexRequest(long term, long correlationId)
-            implements PaxosMessage, LogMessage.ReadIndexRequest {}
-
-    record ReadIndexResponse(long term, long correlationId, long index, boolean granted)
-            implements PaxosMessage, LogMessage.ReadIndexResponse {}
-
-    record SnapshotRequest(long term, long stream, HybridTime floor, SnapshotChunk chunk)
-            implements PaxosMessage, LogMessage.SnapshotRequest {}
-
-    record SnapshotResponse(long term, long stream, int nextChunk)
-            implements PaxosMessage, LogMessage.SnapshotResponse {}
-
-    record TimeoutNow(long term) implements PaxosMessage, LogMessage.TimeoutNow {}
 }

@@ -8,27 +8,28 @@ import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.kernel.trace.CoverageMark;
+import io.capstan.replication.log.TermMessage;
 import java.util.List;
 
 /// Multi-Paxos with flexible quorums. See the package's documentation.
-public final class PaxosProtocol implements ReplicationProtocol<PaxosMessage> {
+public final class PaxosProtocol implements ReplicationProtocol<TermMessage> {
     @Override
     public ProtocolRules rules() {
         return new PaxosRules();
     }
 
     @Override
-    public Codec<PaxosMessage> codec() {
+    public Codec<TermMessage> codec() {
         return PaxosCodec.INSTANCE;
     }
 
     @Override
-    public Replica<PaxosMessage> open(ReplicaContext context, RecoveredState recovered) {
+    public Replica<TermMessage> open(ReplicaContext context, RecoveredState recovered) {
         return new PaxosReplica(context, recovered);
     }
 
     @Override
-    public GroupInvariants<PaxosMessage> groupInvariants() {
+    public GroupInvariants<TermMessage> groupInvariants() {
         return new PaxosGroupInvariants();
     }
 

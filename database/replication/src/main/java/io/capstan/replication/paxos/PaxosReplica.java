@@ -15,6 +15,7 @@ import io.capstan.kernel.time.CurrentTime;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogReplica;
+import io.capstan.replication.log.TermMessage;
 
 /// One replica of a shard with `replication=paxos`: acceptor and learner, and at times proposer. It
 /// passes each input to the part that handles it.
@@ -47,8 +48,8 @@ final class PaxosReplica extends LogReplica<PaxosMessage> {
     }
 
     @Override
-    public void on(CurrentTime now, ActorInput<PaxosMessage> input, Outbox<PaxosMessage> out) {
-        if (input instanceof ActorInput.PolicyChanged<PaxosMessage>(PolicyChange change))
+    public void on(CurrentTime now, ActorInput<TermMessage> input, Outbox<TermMessage> out) {
+        if (input instanceof ActorInput.PolicyChanged<TermMessage>(PolicyChange change))
             paxos.quorums = PaxosRules.quorumsOf(change.replicaPolicy());
         super.on(now, input, out);
         window.release();
@@ -64,9 +65,14 @@ final class PaxosReplica extends LogReplica<PaxosMessage> {
     @Override
     protected void received(ActorAddress from, PaxosMessage message) {
         if (loader.isLoading()) return;
-        if (!(message instanceof LogMessage)) quiescence.received(message);
+        quiescence.received(message);
         switch (message) {
-            case LogMessage shared -> receivedShared(from, shared);
+            case PaxosMessage.Accept m -> {
+                if (admits(from, m.append())) acceptor.on(from, m.append(), m.firstSlot());
+            }
+            case PaxosMessage.Accepted m -> {
+                if (admits(from, m.inOrder())) phaseTwo.on(from, m);
+            }
             case PaxosMessage.PreVote m -> promises.on(from, m);
             case PaxosMessage.Prepare m -> promises.on(from, m);
             case PaxosMessage.PreVoteResponse m -> {
@@ -81,10 +87,13 @@ final class PaxosReplica extends LogReplica<PaxosMessage> {
     }
 
     @Override
+    protected void receivedShared(ActorAddress from, LogMessage message) {
+        if (!loader.isLoading()) super.receivedShared(from, message);
+    }
+
+    @Override
     protected void dispatch(ActorAddress from, LogMessage message) {
-        if (message instanceof PaxosMessage.Accept m) acceptor.on(from, m);
-        else if (message instanceof PaxosMessage.Accepted m) phaseTwo.on(from, m);
-        else if (message instanceof PaxosMessage.AcceptRejected m) phaseTwo.on(from, m);
+        if (message instanceof LogMessage.AppendRejected m) phaseTwo.on(from, m);
         else super.dispatch(from, message);
     }
 

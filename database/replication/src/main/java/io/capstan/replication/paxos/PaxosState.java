@@ -9,8 +9,10 @@ import io.capstan.kernel.log.LogRecord;
 import io.capstan.kernel.log.RecoveredState;
 import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.log.HardState;
+import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogState;
 import io.capstan.replication.log.Progress;
+import io.capstan.replication.log.TermMessage;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -43,7 +45,9 @@ final class PaxosState extends LogState {
     private static final int BYTES_PER_STORED_COMMIT = 256 << 10;
 
     final NavigableMap<Long, Entry> detached = new TreeMap<>();
-    final PaxosMessages accepts;
+
+    /// The first free slot of the last ballot that this replica has won.
+    long firstSlot;
 
     /// At the leader: the slots that each acceptor has accepted out of order in this ballot.
     final NavigableMap<ReplicaId, List<SlotRange>> acceptedBeyond = new TreeMap<>();
@@ -67,17 +71,12 @@ final class PaxosState extends LogState {
         this(
                 context,
                 recovered,
-                new PaxosMessages(),
                 recovered.hardState().map(AcceptorRecord::decoded).orElse(AcceptorRecord.NONE));
     }
 
-    private PaxosState(
-            ReplicaContext context,
-            RecoveredState recovered,
-            PaxosMessages messages,
-            AcceptorRecord stored) {
-        super(context, recovered, messages, stored.shared());
-        accepts = messages;
+    private PaxosState(ReplicaContext context, RecoveredState recovered, AcceptorRecord stored) {
+
+        super(context, recovered, stored.shared());
         quorums = PaxosRules.quorumsOf(context.policy());
         long chosen = Math.max(stored.commit(), endOfOlderBallots());
         recoveredCommit = Math.max(commit, Math.min(chosen, log.lastIndex()));
@@ -87,6 +86,16 @@ final class PaxosState extends LogState {
         countedIndex = log.lastIndex();
         lastDescriptor = configurations.descriptor();
         verified = log.lastTerm() == term() ? log.lastIndex() : recoveredCommit;
+    }
+
+    @Override
+    public TermMessage messageFor(LogMessage.AppendRequest request) {
+        return new PaxosMessage.Accept(request, firstSlot);
+    }
+
+    @Override
+    public TermMessage acknowledgement(long match) {
+        return new PaxosMessage.Accepted(term(), match, List.of());
     }
 
     private long endOfOlderBallots() {

@@ -125,7 +125,7 @@ final class PhaseOne implements Role.Candidate {
         replica.applier.commitTo(recovered.commit());
         state.detached.clear();
         state.established = state.term();
-        state.accepts.firstSlot = state.log.lastIndex() + 1;
+        state.firstSlot = state.log.lastIndex() + 1;
         replica.phaseTwo.begin();
         replica.leadership.becomeLeader();
         state.store();

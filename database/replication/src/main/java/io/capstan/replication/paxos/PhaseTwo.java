@@ -4,6 +4,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.Leader;
+import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Progress;
 import java.util.List;
 import java.util.TreeMap;
@@ -43,7 +44,7 @@ final class PhaseTwo {
     }
 
     void on(ActorAddress from, PaxosMessage.Accepted accepted) {
-        replica.replication.on(from, accepted);
+        replica.replication.on(from, accepted.inOrder());
         if (accepted.beyond().isEmpty()) {
             state.acceptedBeyond.remove(from.replica());
             return;
@@ -66,21 +67,21 @@ final class PhaseTwo {
         if (Long.valueOf(first).equals(resentGaps.put(peer.member.replica(), first))) return;
         int most = (int) Math.min(until - first, state.options.maxAppendEntries());
         List<Entry> gap = state.log.slice(first, most, state.options.maxAppendBytes());
-        state.out.send(
-                peer.address,
-                state.messages.appendRequest(
+        var append =
+                new LogMessage.AppendRequest(
                         state.term(),
                         first - 1,
                         state.log.termAt(first - 1),
                         gap,
                         state.commit,
                         leader.closed,
-                        state.log.lastIndex()));
+                        state.log.lastIndex());
+        state.out.send(peer.address, state.messageFor(append));
     }
 
     /// An acceptor that restarts may have forgotten that slots of older ballots are chosen, and
     /// then needs them again.
-    void on(ActorAddress from, PaxosMessage.AcceptRejected rejected) {
+    void on(ActorAddress from, LogMessage.AppendRejected rejected) {
         Progress peer = state.role instanceof Leader leader ? leader.peer(from.replica()) : null;
         if (peer != null) peer.forgetAfter(rejected.hintIndex());
         replica.replication.on(from, rejected);

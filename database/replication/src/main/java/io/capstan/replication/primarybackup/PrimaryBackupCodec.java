@@ -1,14 +1,17 @@
 package io.capstan.replication.primarybackup;
 
+import static io.capstan.replication.log.LogMessageCodec.begin;
+
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogMessageCodec;
+import io.capstan.replication.log.TermMessage;
 
 /// Encodes a kind, the sender's epoch, then the fields of that kind in order. A number never
 /// changes its meaning.
-enum PrimaryBackupCodec implements Codec<PrimaryBackupMessage> {
+enum PrimaryBackupCodec implements Codec<TermMessage> {
     INSTANCE;
 
     private static final int LOG_END_REQUEST = 32;
@@ -19,7 +22,12 @@ enum PrimaryBackupCodec implements Codec<PrimaryBackupMessage> {
     private static final int LEAVING = 37;
 
     @Override
-    public void write(PrimaryBackupMessage value, WireWriter out) {
+    public void write(TermMessage value, WireWriter out) {
+        if (value instanceof LogMessage shared) LogMessageCodec.write(shared, out);
+        else writeOwn((PrimaryBackupMessage) value, out);
+    }
+
+    private static void writeOwn(PrimaryBackupMessage value, WireWriter out) {
         switch (value) {
             case PrimaryBackupMessage.LogEndRequest m -> begin(out, LOG_END_REQUEST, m);
             case PrimaryBackupMessage.LogEndResponse m ->
@@ -31,16 +39,11 @@ enum PrimaryBackupCodec implements Codec<PrimaryBackupMessage> {
             case PrimaryBackupMessage.RowResponse m -> begin(out, ROW_RESPONSE, m).bytes(m.row());
             case PrimaryBackupMessage.Diverged m -> begin(out, DIVERGED, m).varint(m.commit());
             case PrimaryBackupMessage.Leaving m -> begin(out, LEAVING, m);
-            case LogMessage shared -> LogMessageCodec.write(shared, out);
         }
     }
 
-    private static WireWriter begin(WireWriter out, int kind, PrimaryBackupMessage message) {
-        return out.u8(kind).varint(message.term());
-    }
-
     @Override
-    public PrimaryBackupMessage read(WireReader in) {
+    public TermMessage read(WireReader in) {
         int kind = in.u8();
         long term = in.varint();
         return switch (kind) {
@@ -54,9 +57,7 @@ enum PrimaryBackupCodec implements Codec<PrimaryBackupMessage> {
                             term, EpochRow.decode(in.bytes()).encode());
             case DIVERGED -> new PrimaryBackupMessage.Diverged(term, in.varint());
             case LEAVING -> new PrimaryBackupMessage.Leaving(term);
-            default ->
-                    (PrimaryBackupMessage)
-                            LogMessageCodec.read(kind, term, in, PrimaryBackupMessages.INSTANCE);
+            default -> LogMessageCodec.read(kind, term, in);
         };
     }
 }

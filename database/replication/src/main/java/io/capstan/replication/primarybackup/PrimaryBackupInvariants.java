@@ -7,6 +7,7 @@ import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.log.EntryLog;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogGroupInvariants;
+import io.capstan.replication.log.TermMessage;
 import java.util.TreeMap;
 
 /// Checks over all replicas of one shard, after every step:
@@ -14,17 +15,17 @@ import java.util.TreeMap;
 /// - No epoch has two primaries.
 /// - Every replica that the newest known row calls in sync holds the newest stable entry, durably.
 /// - With `ack=sync`, all that holds for a consensus log.
-final class PrimaryBackupInvariants implements GroupInvariants<PrimaryBackupMessage> {
+final class PrimaryBackupInvariants implements GroupInvariants<TermMessage> {
     private static final int MAX_EPOCHS = 1024;
 
-    private final LogGroupInvariants<PrimaryBackupMessage> ofLog = new LogGroupInvariants<>();
+    private final LogGroupInvariants<TermMessage> ofLog = new LogGroupInvariants<>();
     private final TreeMap<Long, ReplicaId> primaries = new TreeMap<>();
     private EpochRow newest = EpochRow.NONE;
     private long stableIndex;
     private long stableEpoch;
 
     @Override
-    public void checkAfterStep(ReplicaId id, Replica<PrimaryBackupMessage> stepped) {
+    public void checkAfterStep(ReplicaId id, Replica<TermMessage> stepped) {
         if (!(stepped instanceof PrimaryBackupReplica replica)) return;
         PrimaryBackupState state = replica.own;
         if (!state.table.canLoseWrites()) ofLog.checkAfterStep(id, replica);

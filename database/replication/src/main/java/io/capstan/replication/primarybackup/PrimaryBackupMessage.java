@@ -1,17 +1,10 @@
 package io.capstan.replication.primarybackup;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.time.HybridTime;
-import io.capstan.kernel.actor.Message;
-import io.capstan.kernel.log.Entry;
-import io.capstan.kernel.log.SnapshotChunk;
-import io.capstan.replication.log.LogMessage;
-import java.util.List;
+import io.capstan.replication.log.TermMessage;
 
 /// The messages between the replicas of a shard. `term` is always the sender's epoch.
-public sealed interface PrimaryBackupMessage extends Message {
-    long term();
-
+public sealed interface PrimaryBackupMessage extends TermMessage {
     /// Asks whether the primary is alive, and where the receiver's log ends.
     record LogEndRequest(long term) implements PrimaryBackupMessage {}
 
@@ -30,54 +23,4 @@ public sealed interface PrimaryBackupMessage extends Message {
 
     /// The sender's node is stopping, so that writes should not wait for it.
     record Leaving(long term) implements PrimaryBackupMessage {}
-
-    // The others are explained in LogMessage.
-
-    record AppendRequest(
-            long term,
-            long previousIndex,
-            long previousTerm,
-            List<Entry> entries,
-            long commit,
-            HybridTime closed,
-            long closedIndex)
-            implements PrimaryBackupMessage, LogMessage.AppendRequest {
-        public AppendRequest {
-            entries = List.copyOf(entries);
-        }
-    }
-
-    record AppendResponse(long term, long match)
-            implements PrimaryBackupMessage, LogMessage.AppendResponse {}
-
-    record AppendRejected(
-            long term, long rejectedIndex, long hintIndex, long hintTerm, boolean uninitialized)
-            implements PrimaryBackupMessage, LogMessage.AppendRejected {}
-
-    record Heartbeat(
-            long term,
-            long round,
-            long commit,
-            HybridTime closed,
-            long closedIndex,
-            long lastIndex,
-            boolean quiesce)
-            implements PrimaryBackupMessage, LogMessage.Heartbeat {}
-
-    record HeartbeatResponse(long term, long round, long received, long durable, boolean quiesced)
-            implements PrimaryBackupMessage, LogMessage.HeartbeatResponse {}
-
-    record ReadIndexRequest(long term, long correlationId)
-            implements PrimaryBackupMessage, LogMessage.ReadIndexRequest {}
-
-    record ReadIndexResponse(long term, long correlationId, long index, boolean granted)
-            implements PrimaryBackupMessage, LogMessage.ReadIndexResponse {}
-
-    record SnapshotRequest(long term, long stream, HybridTime floor, SnapshotChunk chunk)
-            implements PrimaryBackupMessage, LogMessage.SnapshotRequest {}
-
-    record SnapshotResponse(long term, long stream, int nextChunk)
-            implements PrimaryBackupMessage, LogMessage.SnapshotResponse {}
-
-    record TimeoutNow(long term) implements PrimaryBackupMessage, LogMessage.TimeoutNow {}
 }

@@ -8,27 +8,28 @@ import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.kernel.trace.CoverageMark;
+import io.capstan.replication.log.TermMessage;
 import java.util.List;
 
 /// Primary-backup replication. See the package's documentation.
-public final class PrimaryBackupProtocol implements ReplicationProtocol<PrimaryBackupMessage> {
+public final class PrimaryBackupProtocol implements ReplicationProtocol<TermMessage> {
     @Override
     public ProtocolRules rules() {
         return PrimaryBackupRules.INSTANCE;
     }
 
     @Override
-    public Codec<PrimaryBackupMessage> codec() {
+    public Codec<TermMessage> codec() {
         return PrimaryBackupCodec.INSTANCE;
     }
 
     @Override
-    public Replica<PrimaryBackupMessage> open(ReplicaContext context, RecoveredState recovered) {
+    public Replica<TermMessage> open(ReplicaContext context, RecoveredState recovered) {
         return new PrimaryBackupReplica(context, recovered);
     }
 
     @Override
-    public GroupInvariants<PrimaryBackupMessage> groupInvariants() {
+    public GroupInvariants<TermMessage> groupInvariants() {
         return new PrimaryBackupInvariants();
     }
 

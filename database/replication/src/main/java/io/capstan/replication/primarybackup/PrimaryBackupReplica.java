@@ -27,6 +27,7 @@ import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogReplica;
 import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.TermMessage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +64,7 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     // ------------------------------------------------------------------ inputs
 
     @Override
-    public void on(
-            CurrentTime now,
-            ActorInput<PrimaryBackupMessage> input,
-            Outbox<PrimaryBackupMessage> out) {
+    public void on(CurrentTime now, ActorInput<TermMessage> input, Outbox<TermMessage> out) {
         if (input instanceof ActorInput.PeerLivenessChanged<?> peer)
             own.livenessChanged(peer.node(), peer.liveness());
         if (input instanceof ActorInput.PolicyChanged<?>(PolicyChange change))
@@ -91,9 +89,7 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     /// Epochs come only from the system group, so any message may tell of a newer one.
     @Override
     protected void received(ActorAddress from, PrimaryBackupMessage message) {
-        quiescence.received(message);
-        if (message.term() > state.term()) follow(message.term());
-        boolean current = message.term() == state.term();
+        boolean current = adoptEpoch(message);
         switch (message) {
             case PrimaryBackupMessage.LogEndRequest _ -> promotion.tellLogEnd(from);
             case PrimaryBackupMessage.LogEndResponse m -> {
@@ -116,14 +112,23 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
                 own.leaving(from.replica());
                 if (state.role instanceof Leader leader) primary(leader).inSync().review();
             }
-            case LogMessage shared -> {
-                if (current && own.table.canLoseWrites() && !divergence.admits(from, shared))
-                    return;
-                receivedShared(from, shared);
-                if (state.stopping && shared instanceof LogMessage.Heartbeat)
-                    state.respond(0, from, new PrimaryBackupMessage.Leaving(state.term()));
-            }
         }
+    }
+
+    @Override
+    protected void receivedShared(ActorAddress from, LogMessage shared) {
+        boolean current = adoptEpoch(shared);
+        if (current && own.table.canLoseWrites() && !divergence.admits(from, shared)) return;
+        super.receivedShared(from, shared);
+        if (state.stopping && shared instanceof LogMessage.Heartbeat)
+            state.respond(0, from, new PrimaryBackupMessage.Leaving(state.term()));
+    }
+
+    /// Wakes the replica and follows a newer epoch. Returns false for a message of an older one.
+    private boolean adoptEpoch(TermMessage message) {
+        quiescence.received(message);
+        if (message.term() > state.term()) follow(message.term());
+        return message.term() == state.term();
     }
 
     /// The backup's repair needs a commit, which must wait neither for it nor for a silent member.

@@ -25,7 +25,7 @@ final class PrimaryBackupState extends LogState {
     private final SortedMap<ReplicaId, Long> leavingNanos = new TreeMap<>();
 
     PrimaryBackupState(ReplicaContext context, RecoveredState recovered) {
-        super(context, recovered, PrimaryBackupMessages.INSTANCE);
+        super(context, recovered);
         table = PrimaryBackupOptions.of(context.policy());
     }
 

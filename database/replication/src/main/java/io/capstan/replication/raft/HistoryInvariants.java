@@ -8,19 +8,20 @@ import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogGroupInvariants;
 import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.TermMessage;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Checks Raft's properties within each history of a shard. A durable shard has one; a shard in
 /// memory begins another with each [ResetElection]. Leaders and members must agree across all.
-final class HistoryInvariants implements GroupInvariants<RaftMessage> {
-    private final SortedMap<Long, LogGroupInvariants<RaftMessage>> histories = new TreeMap<>();
+final class HistoryInvariants implements GroupInvariants<TermMessage> {
+    private final SortedMap<Long, LogGroupInvariants<TermMessage>> histories = new TreeMap<>();
     private final SortedMap<Long, ReplicaId> leaders = new TreeMap<>();
     private final SortedMap<Long, ShardDescriptor> epochs = new TreeMap<>();
     private long newestLed;
 
     @Override
-    public void checkAfterStep(ReplicaId id, Replica<RaftMessage> stepped) {
+    public void checkAfterStep(ReplicaId id, Replica<TermMessage> stepped) {
         long history =
                 stepped instanceof MemoryReplica replica ? checkAcrossHistories(replica.state) : 0;
         histories

@@ -6,6 +6,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.EntryLog;
 import io.capstan.replication.log.Leader;
+import io.capstan.replication.log.LogMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ final class MemoryLogLimits {
     }
 
     /// A received entry is a slice of its frame, and would keep all of that in memory.
-    static RaftMessage.AppendRequest withOwnBytes(RaftMessage.AppendRequest request) {
+    static LogMessage.AppendRequest withOwnBytes(LogMessage.AppendRequest request) {
         List<Entry> entries = new ArrayList<>(request.entries().size());
         for (Entry entry : request.entries())
             entries.add(
@@ -77,7 +78,7 @@ final class MemoryLogLimits {
                             entry.stamp(),
                             entry.kind(),
                             entry.body().compact()));
-        return new RaftMessage.AppendRequest(
+        return new LogMessage.AppendRequest(
                 request.term(),
                 request.previousIndex(),
                 request.previousTerm(),

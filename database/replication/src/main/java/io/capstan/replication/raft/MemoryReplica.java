@@ -16,6 +16,7 @@ import io.capstan.kernel.time.CurrentTime;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Role;
+import io.capstan.replication.log.TermMessage;
 
 /// One replica of a shard with `durability=memory`: Raft whose entries and rows never reach a disk.
 ///
@@ -46,7 +47,7 @@ final class MemoryReplica extends RaftReplica {
     }
 
     @Override
-    public void on(CurrentTime now, ActorInput<RaftMessage> input, Outbox<RaftMessage> out) {
+    public void on(CurrentTime now, ActorInput<TermMessage> input, Outbox<TermMessage> out) {
         if (input instanceof ActorInput.PolicyChanged<?>(PolicyChange change))
             own.limits = MemoryOptions.of(change.replicaPolicy());
         super.on(now, input, out);
@@ -91,13 +92,13 @@ final class MemoryReplica extends RaftReplica {
 
     @Override
     protected void dispatch(ActorAddress from, LogMessage message) {
-        if (message instanceof RaftMessage.AppendRequest append) {
+        if (message instanceof LogMessage.AppendRequest append) {
             super.dispatch(from, MemoryLogLimits.withOwnBytes(append));
-        } else if (message instanceof RaftMessage.Heartbeat m && own.lostRows) {
+        } else if (message instanceof LogMessage.Heartbeat m && own.lostRows) {
             // It must not fall asleep before it is refilled.
             super.dispatch(
                     from,
-                    state.messages.heartbeat(
+                    new LogMessage.Heartbeat(
                             m.term(),
                             m.round(),
                             m.commit(),

@@ -7,12 +7,12 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.kernel.actor.ActorAddress;
-import io.capstan.kernel.actor.Message;
 import io.capstan.kernel.log.LogRecord;
 import io.capstan.kernel.log.RecoveredState;
 import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.replication.log.HardState;
 import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.TermMessage;
 
 /// The state of a replica whose log is only in memory. Of all records only the hard state reaches
 /// the disk, with the [DurableMembers] in it. An entry counts as durable once that is.
@@ -33,7 +33,6 @@ final class MemoryState extends LogState {
         super(
                 context,
                 recovered,
-                RaftMessages.INSTANCE,
                 recovered
                         .hardState()
                         .map(stored -> HardState.read(new WireReader(stored)))
@@ -81,7 +80,7 @@ final class MemoryState extends LogState {
 
     /// The answer may acknowledge a snapshot, which brings members without an entry.
     @Override
-    public void respond(long ticket, ActorAddress to, Message message) {
+    public void respond(long ticket, ActorAddress to, TermMessage message) {
         persistMembers();
         super.respond(ticket, to, message);
     }

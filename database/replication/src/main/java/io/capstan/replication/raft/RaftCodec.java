@@ -1,15 +1,18 @@
 package io.capstan.replication.raft;
 
+import static io.capstan.replication.log.LogMessageCodec.begin;
+
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogMessageCodec;
+import io.capstan.replication.log.TermMessage;
 
 /// Encodes Raft's messages: a kind, the sender's term, then the fields of that kind in order. A
 /// number never changes its meaning.
-enum RaftCodec implements Codec<RaftMessage> {
+enum RaftCodec implements Codec<TermMessage> {
     INSTANCE;
 
     private static final int PRE_VOTE_REQUEST = 1;
@@ -22,7 +25,12 @@ enum RaftCodec implements Codec<RaftMessage> {
     private static final int RESET_RESPONSE = 35;
 
     @Override
-    public void write(RaftMessage value, WireWriter out) {
+    public void write(TermMessage value, WireWriter out) {
+        if (value instanceof LogMessage shared) LogMessageCodec.write(shared, out);
+        else writeOwn((RaftMessage) value, out);
+    }
+
+    private static void writeOwn(RaftMessage value, WireWriter out) {
         switch (value) {
             case RaftMessage.PreVoteRequest m ->
                     begin(out, PRE_VOTE_REQUEST, m).varint(m.lastIndex()).varint(m.lastTerm());
@@ -50,16 +58,11 @@ enum RaftCodec implements Codec<RaftMessage> {
                             .bool(m.granted())
                             .bool(m.lostRows())
                             .i64(m.quietSince().value());
-            case LogMessage shared -> LogMessageCodec.write(shared, out);
         }
     }
 
-    private static WireWriter begin(WireWriter out, int kind, RaftMessage message) {
-        return out.u8(kind).varint(message.term());
-    }
-
     @Override
-    public RaftMessage read(WireReader in) {
+    public TermMessage read(WireReader in) {
         int kind = in.u8();
         long term = in.varint();
         return switch (kind) {
@@ -76,7 +79,7 @@ enum RaftCodec implements Codec<RaftMessage> {
             case RESET_RESPONSE ->
                     new RaftMessage.ResetResponse(
                             term, in.i64(), in.bool(), in.bool(), new HybridTime(in.i64()));
-            default -> (RaftMessage) LogMessageCodec.read(kind, term, in, RaftMessages.INSTANCE);
+            default -> LogMessageCodec.read(kind, term, in);
         };
     }
 }

@@ -1,19 +1,13 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.time.HybridTime;
-import io.capstan.kernel.actor.Message;
-import io.capstan.kernel.log.Entry;
-import io.capstan.kernel.log.SnapshotChunk;
-import io.capstan.replication.log.LogMessage;
-import java.util.List;
+import io.capstan.replication.log.TermMessage;
 
 /// The messages between the replicas of a shard. `term` is always the sender's.
 ///
 /// Raft thesis, figure 3.1; pre-vote 9.6; heartbeat rounds for reads 6.4; snapshots 5.3; leadership
 /// transfer 3.10.
-public sealed interface RaftMessage extends Message {
-    long term();
-
+public sealed interface RaftMessage extends TermMessage {
     /// Asks whether the receiver would vote for the sender in the term after the sender's. Changes
     /// no state.
     record PreVoteRequest(long term, long lastIndex, long lastTerm) implements RaftMessage {}
@@ -48,54 +42,4 @@ public sealed interface RaftMessage extends Message {
     record ResetResponse(
             long term, long round, boolean granted, boolean lostRows, HybridTime quietSince)
             implements OfMemory {}
-
-    // The others are explained in LogMessage.
-
-    record AppendRequest(
-            long term,
-            long previousIndex,
-            long previousTerm,
-            List<Entry> entries,
-            long commit,
-            HybridTime closed,
-            long closedIndex)
-            implements RaftMessage, LogMessage.AppendRequest {
-        public AppendRequest {
-            entries = List.copyOf(entries);
-        }
-    }
-
-    record AppendResponse(long term, long match)
-            implements RaftMessage, LogMessage.AppendResponse {}
-
-    record AppendRejected(
-            long term, long rejectedIndex, long hintIndex, long hintTerm, boolean uninitialized)
-            implements RaftMessage, LogMessage.AppendRejected {}
-
-    record Heartbeat(
-            long term,
-            long round,
-            long commit,
-            HybridTime closed,
-            long closedIndex,
-            long lastIndex,
-            boolean quiesce)
-            implements RaftMessage, LogMessage.Heartbeat {}
-
-    record HeartbeatResponse(long term, long round, long received, long durable, boolean quiesced)
-            implements RaftMessage, LogMessage.HeartbeatResponse {}
-
-    record ReadIndexRequest(long term, long correlationId)
-            implements RaftMessage, LogMessage.ReadIndexRequest {}
-
-    record ReadIndexResponse(long term, long correlationId, long index, boolean granted)
-            implements RaftMessage, LogMessage.ReadIndexResponse {}
-
-    record SnapshotRequest(long term, long stream, HybridTime floor, SnapshotChunk chunk)
-            implements RaftMessage, LogMessage.SnapshotRequest {}
-
-    record SnapshotResponse(long term, long stream, int nextChunk)
-            implements RaftMessage, LogMessage.SnapshotResponse {}
-
-    record TimeoutNow(long term) implements RaftMessage, LogMessage.TimeoutNow {}
 }

@@ -10,29 +10,30 @@ import io.capstan.kernel.protocol.GroupInvariants;
 import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.kernel.protocol.ReplicationProtocol;
 import io.capstan.kernel.trace.CoverageMark;
+import io.capstan.replication.log.TermMessage;
 import java.util.List;
 
 /// Raft, complete. See the package's documentation.
-public final class RaftProtocol implements ReplicationProtocol<RaftMessage> {
+public final class RaftProtocol implements ReplicationProtocol<TermMessage> {
     @Override
     public ProtocolRules rules() {
         return RaftRules.INSTANCE;
     }
 
     @Override
-    public Codec<RaftMessage> codec() {
+    public Codec<TermMessage> codec() {
         return RaftCodec.INSTANCE;
     }
 
     @Override
-    public Replica<RaftMessage> open(ReplicaContext context, RecoveredState recovered) {
+    public Replica<TermMessage> open(ReplicaContext context, RecoveredState recovered) {
         return context.policy().has(Trait.IN_MEMORY)
                 ? new MemoryReplica(new MemoryState(context, recovered), recovered)
                 : new RaftReplica(context, recovered);
     }
 
     @Override
-    public GroupInvariants<RaftMessage> groupInvariants() {
+    public GroupInvariants<TermMessage> groupInvariants() {
         return new HistoryInvariants();
     }
 

@@ -4,7 +4,6 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.log.RecoveredState;
 import io.capstan.kernel.protocol.ReplicaContext;
-import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogReplica;
 import io.capstan.replication.log.LogState;
 
@@ -14,7 +13,7 @@ sealed class RaftReplica extends LogReplica<RaftMessage> permits MemoryReplica {
     private final Election election;
 
     RaftReplica(ReplicaContext context, RecoveredState recovered) {
-        this(new LogState(context, recovered, RaftMessages.INSTANCE), recovered);
+        this(new LogState(context, recovered), recovered);
     }
 
     RaftReplica(LogState state, RecoveredState recovered) {
@@ -25,7 +24,6 @@ sealed class RaftReplica extends LogReplica<RaftMessage> permits MemoryReplica {
     @Override
     protected void received(ActorAddress from, RaftMessage message) {
         switch (message) {
-            case LogMessage shared -> receivedShared(from, shared);
             case RaftMessage.OfMemory _ -> {}
             case RaftMessage.PreVoteRequest m -> {
                 if (accepts(from, m)) election.on(from, m);

@@ -12,6 +12,7 @@ import io.capstan.kernel.log.EmptyState;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.ConfigurationHistory;
+import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Role;
 import io.capstan.replication.log.VoteCounter;
 import java.util.List;
@@ -194,7 +195,7 @@ final class ResetElection {
                         .asChunk(firstIndexOf(state.term()), state.members.committed());
         replica.snapshotReceiver.on(
                 new ActorAddress(state.node, empty.descriptor().shard(), state.self),
-                state.messages.snapshotRequest(state.term(), round.id | 1, stamp, empty));
+                new LogMessage.SnapshotRequest(state.term(), round.id | 1, stamp, empty));
     }
 
     /// As for the first entry of any leader: later than all that an earlier one can have closed.

@@ -45,6 +45,7 @@ import io.capstan.kernel.protocol.ReplicaContext;
 import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.kernel.time.TimeInterval;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ import java.util.function.Predicate;
 /// The replicas of one shard, with disks that are durable after every step, and a network that
 /// loses what the test says. Only the timers that the test names fire.
 final class Acceptors {
-    record Sent(long from, long to, PaxosMessage message) {}
+    record Sent(long from, long to, TermMessage message) {}
 
     private static final ShardId SHARD = new ShardId(7);
 
@@ -127,7 +128,7 @@ final class Acceptors {
     }
 
     /// Delivers a message that was held back, or that the test makes up.
-    void deliver(long from, long to, PaxosMessage message) {
+    void deliver(long from, long to, TermMessage message) {
         var sender = new ActorAddress(new NodeId(from), SHARD, new ReplicaId(from));
         get(to).offer(new ActorInput.MessageReceived<>(sender, message));
         run();
@@ -137,7 +138,7 @@ final class Acceptors {
         while (!work.isEmpty()) work.remove().run();
     }
 
-    final class Host implements Outbox<PaxosMessage> {
+    final class Host implements Outbox<TermMessage> {
         /// The keys of the applied commands, and `-` for a no-op. A restart empties it.
         final List<String> applied = new ArrayList<>();
 
@@ -210,7 +211,7 @@ final class Acceptors {
                     HybridTime.ofMillis(millis));
         }
 
-        private void offer(ActorInput<PaxosMessage> input) {
+        private void offer(ActorInput<TermMessage> input) {
             work.add(() -> {
                 replica.on(now(), input, this);
                 replica.checkInvariants();
@@ -229,7 +230,7 @@ final class Acceptors {
         }
 
         @Override
-        public void send(ActorAddress to, PaxosMessage message) {
+        public void send(ActorAddress to, TermMessage message) {
             if (lost.test(new Sent(member.replica().value(), to.replica().value(), message)))
                 return;
             var from = new ActorAddress(member.node(), SHARD, member.replica());
@@ -237,7 +238,7 @@ final class Acceptors {
         }
 
         @Override
-        public void sendWhenDurable(long ticket, ActorAddress to, PaxosMessage message) {
+        public void sendWhenDurable(long ticket, ActorAddress to, TermMessage message) {
             send(to, message);
         }
 

@@ -18,6 +18,8 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.HardState;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,33 +45,38 @@ final class PaxosCodecTest {
             new AcceptorRecord(
                     new HardState(8, new ReplicaId(2), -9, STAMP), 299, 7, List.of(SLOT, LATER));
 
-    private static final List<PaxosMessage> SAMPLES =
+    private static final List<TermMessage> SAMPLES =
             List.of(
                     new PaxosMessage.PreVote(7, 299, 300, 6),
                     new PaxosMessage.PreVoteResponse(7, 8, true),
                     new PaxosMessage.Prepare(8, 300, true),
                     new PaxosMessage.Promise(8, 299, 6, 7, 300, List.of(SLOT, LATER), true),
                     new PaxosMessage.Accept(
-                            8, 300, 6, List.of(SLOT), 299, STAMP.previous(), 302, 305),
+                            new LogMessage.AppendRequest(
+                                    8, 300, 6, List.of(SLOT), 299, STAMP.previous(), 302),
+                            305),
                     new PaxosMessage.Accepted(8, 301, List.of(new SlotRange(303, 304))),
-                    new PaxosMessage.AcceptRejected(8, 300, 250, 8, true),
-                    new PaxosMessage.Heartbeat(8, 12, 302, STAMP, 302, 303, true),
-                    new PaxosMessage.HeartbeatResponse(8, 12, 303, 302, true),
-                    new PaxosMessage.ReadIndexRequest(8, 77),
-                    new PaxosMessage.ReadIndexResponse(8, 77, 302, true),
-                    new PaxosMessage.SnapshotRequest(
+                    new LogMessage.AppendRejected(8, 300, 250, 8, true),
+                    new LogMessage.Heartbeat(8, 12, 302, STAMP, 302, 303, true),
+                    new LogMessage.HeartbeatResponse(8, 12, 303, 302, true),
+                    new LogMessage.ReadIndexRequest(8, 77),
+                    new LogMessage.ReadIndexResponse(8, 77, 302, true),
+                    new LogMessage.SnapshotRequest(
                             8,
                             -5,
                             STAMP,
                             new SnapshotChunk(302, 8, SHARD, 2, true, Bytes.utf8("rows"))),
-                    new PaxosMessage.SnapshotResponse(8, -5, 3),
-                    new PaxosMessage.TimeoutNow(8));
+                    new LogMessage.SnapshotResponse(8, -5, 3),
+                    new LogMessage.TimeoutNow(8));
 
     @Test
     void everyKindOfMessageAndTheAcceptorsRecordRoundTrip() {
+        List<Class<?>> kinds = new ArrayList<>(List.of(LogMessage.class.getPermittedSubclasses()));
+        kinds.removeAll(List.of(LogMessage.AppendRequest.class, LogMessage.AppendResponse.class));
+        kinds.addAll(List.of(PaxosMessage.class.getPermittedSubclasses()));
         assertThat(SAMPLES.stream().<Class<?>>map(Object::getClass))
-                .containsExactlyInAnyOrder(PaxosMessage.class.getPermittedSubclasses());
-        for (PaxosMessage message : SAMPLES)
+                .containsExactlyInAnyOrderElementsOf(kinds);
+        for (TermMessage message : SAMPLES)
             assertThat(PaxosCodec.INSTANCE.decode(PaxosCodec.INSTANCE.encode(message)))
                     .isEqualTo(message);
         assertThat(AcceptorRecord.decoded(STORED.encoded())).isEqualTo(STORED);
@@ -78,9 +85,9 @@ final class PaxosCodecTest {
     @Test
     void theBytesMatchTheGoldenFile() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (PaxosMessage message : SAMPLES)
+        for (TermMessage message : SAMPLES)
             lines.add(
-                    message.getClass().getSimpleName()
+                    message.getClass().getSimpleName().replace("Append", "Accept")
                             + " "
                             + PaxosCodec.INSTANCE.encode(message).hex());
         lines.add("AcceptorRecord " + STORED.encoded().hex());
@@ -98,7 +105,7 @@ final class PaxosCodecTest {
             byte[] bytes = PaxosCodec.INSTANCE.encode(random.pick(SAMPLES)).toArray();
             bytes[random.below(bytes.length)] = (byte) random.nextLong();
             try {
-                PaxosMessage message = PaxosCodec.INSTANCE.decode(Bytes.wrap(bytes));
+                TermMessage message = PaxosCodec.INSTANCE.decode(Bytes.wrap(bytes));
                 assertThat(PaxosCodec.INSTANCE.encode(message).length())
                         .isLessThanOrEqualTo(bytes.length);
             } catch (MalformedDataException expected) {

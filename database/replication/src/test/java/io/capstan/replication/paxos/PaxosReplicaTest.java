@@ -9,6 +9,8 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.ConfigurationHistory;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -24,7 +26,7 @@ final class PaxosReplicaTest {
 
     private static boolean carries(Acceptors.Sent sent, long slot) {
         return sent.message() instanceof PaxosMessage.Accept accept
-                && accept.entries().stream().anyMatch(entry -> entry.index() == slot);
+                && accept.append().entries().stream().anyMatch(entry -> entry.index() == slot);
     }
 
     @Test
@@ -106,7 +108,9 @@ final class PaxosReplicaTest {
                     1,
                     2,
                     new PaxosMessage.Accept(
-                            2, slot - 1, slot - 2, value, 2, HybridTime.ZERO, 0, 4));
+                            new LogMessage.AppendRequest(
+                                    2, slot - 1, slot - 2, value, 2, HybridTime.ZERO, 0),
+                            4));
             group.get(2).restart();
         }
 
@@ -119,7 +123,7 @@ final class PaxosReplicaTest {
         Acceptors group = ledByOne("replicas=3");
         group.isolate(3);
         for (int i = 0; i < 5; i++) group.put(1, "a".repeat(600_000));
-        List<PaxosMessage> pages = new ArrayList<>();
+        List<TermMessage> pages = new ArrayList<>();
         group.lost =
                 sent ->
                         sent.from() == 1
@@ -181,7 +185,7 @@ final class PaxosReplicaTest {
         group.isolate(2);
         group.deliver(1, 2, accept(0, noop(1), noop(2), noop(3)));
         var chunk = new SnapshotChunk(2, 2, group.descriptor, 0, true, Bytes.EMPTY);
-        group.deliver(3, 2, new PaxosMessage.SnapshotRequest(2, 1, HybridTime.ZERO, chunk));
+        group.deliver(3, 2, new LogMessage.SnapshotRequest(2, 1, HybridTime.ZERO, chunk));
         assertThat(group.get(2).storedAtInstall.detached()).containsExactly(noop(3));
     }
 
@@ -189,8 +193,10 @@ final class PaxosReplicaTest {
         return new Entry(slot, 1, HybridTime.ofMillis(slot), Entry.Kind.NOOP, Bytes.EMPTY);
     }
 
-    private static PaxosMessage accept(long commit, Entry... slots) {
-        return new PaxosMessage.Accept(1, 0, 0, List.of(slots), commit, HybridTime.ZERO, 0, 1);
+    private static TermMessage accept(long commit, Entry... slots) {
+        return new PaxosMessage.Accept(
+                new LogMessage.AppendRequest(1, 0, 0, List.of(slots), commit, HybridTime.ZERO, 0),
+                1);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.capstan.replication.primarybackup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.id.ReplicaId;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -21,7 +23,7 @@ final class PrimaryBackupCodecTest {
                             new TreeSet<>(List.of(new ReplicaId(1), new ReplicaId(2))))
                     .withEnds(new TreeMap<>(Collections.singletonMap(3L, 300L)));
 
-    private static final List<PrimaryBackupMessage> SAMPLES =
+    private static final List<TermMessage> SAMPLES =
             List.of(
                     new PrimaryBackupMessage.LogEndRequest(5),
                     new PrimaryBackupMessage.LogEndResponse(5, 300, 3, true),
@@ -29,12 +31,12 @@ final class PrimaryBackupCodecTest {
                     new PrimaryBackupMessage.RowResponse(5, ROW.encode()),
                     new PrimaryBackupMessage.Diverged(5, 302),
                     new PrimaryBackupMessage.Leaving(5),
-                    new PrimaryBackupMessage.AppendResponse(5, 302));
+                    new LogMessage.AppendResponse(5, 302));
 
     @Test
     void messagesAndTheRowRoundTrip() {
         assertThat(EpochRow.decode(ROW.encode())).isEqualTo(ROW);
-        for (PrimaryBackupMessage message : SAMPLES)
+        for (TermMessage message : SAMPLES)
             assertThat(
                             PrimaryBackupCodec.INSTANCE.decode(
                                     PrimaryBackupCodec.INSTANCE.encode(message)))

@@ -8,7 +8,9 @@ import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.ReplicaRole;
 import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.kernel.log.LogRecord;
+import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Role;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -110,7 +112,7 @@ final class ElectionTest {
         group.elect(1);
         TestMember target = group.get(2);
         target.restart();
-        target.receive(group.addressOf(r(1)), new RaftMessage.TimeoutNow(1));
+        target.receive(group.addressOf(r(1)), new LogMessage.TimeoutNow(1));
         target.fire("election");
         target.runUntilIdle();
         assertThat(target.raft().role).isInstanceOf(Role.Follower.class);
@@ -240,7 +242,7 @@ final class ElectionTest {
         assertThat(leaving.raft().role).isInstanceOf(Role.Follower.class);
     }
 
-    private static ActorInput<RaftMessage> pressure(ResourcePressure.Level level) {
+    private static ActorInput<TermMessage> pressure(ResourcePressure.Level level) {
         return new ActorInput.PressureChanged<>(
                 new ResourcePressure(ResourcePressure.Resource.DISK, level));
     }

@@ -17,6 +17,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.ConfigurationHistory;
 import io.capstan.replication.log.Leader;
+import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Progress;
 import io.capstan.replication.log.Role;
 import java.time.Duration;
@@ -88,7 +89,7 @@ final class EtcdTranscriptsTest {
         group.elect(4);
         slow.receive(
                 group.addressOf(r(4)),
-                new RaftMessage.Heartbeat(3, 1, 1, HybridTime.ZERO, 0, 2, false));
+                new LogMessage.Heartbeat(3, 1, 1, HybridTime.ZERO, 0, 2, false));
         slow.receive(group.addressOf(r(4)), noop(3, 1, 1, 3));
         group.network.clear();
         // The writes end one by one; only the last is the entry that the log holds now.
@@ -104,10 +105,10 @@ final class EtcdTranscriptsTest {
     }
 
     private static boolean acknowledges(TestGroup.SentMessage letter, long match) {
-        return letter.message().equals(new RaftMessage.AppendResponse(3, match));
+        return letter.message().equals(new LogMessage.AppendResponse(3, match));
     }
 
-    private static RaftMessage.AppendRequest noop(
+    private static LogMessage.AppendRequest noop(
             long term, long previous, long previousTerm, long entryTerm) {
         Entry entry =
                 new Entry(
@@ -116,7 +117,7 @@ final class EtcdTranscriptsTest {
                         HybridTime.ofMillis(2_000_000 + term),
                         Entry.Kind.NOOP,
                         Bytes.EMPTY);
-        return new RaftMessage.AppendRequest(
+        return new LogMessage.AppendRequest(
                 term, previous, previousTerm, List.of(entry), 1, HybridTime.ZERO, 0);
     }
 
@@ -184,16 +185,16 @@ final class EtcdTranscriptsTest {
     void confchangeV1RemoveLeader() {
         TestGroup group = TestGroup.of(3);
         TestMember leader = group.elect(1);
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendResponse);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendResponse);
         group.change(1, new Remove(r(1)));
         group.runUntilIdle();
         // A leader outside its configuration continues until that is committed, and does not count
         // itself: one acknowledgement of two is no majority.
         long last = leader.raft().log.lastIndex();
-        leader.receive(group.addressOf(r(2)), new RaftMessage.AppendResponse(1, last));
+        leader.receive(group.addressOf(r(2)), new LogMessage.AppendResponse(1, last));
         assertThat(leader.leads()).isTrue();
         assertThat(leader.raft().commit).isLessThan(last);
-        leader.receive(group.addressOf(r(3)), new RaftMessage.AppendResponse(1, last));
+        leader.receive(group.addressOf(r(3)), new LogMessage.AppendResponse(1, last));
         assertThat(leader.raft().commit).isEqualTo(last);
     }
 
@@ -398,7 +399,7 @@ final class EtcdTranscriptsTest {
         TestMember member = group.get(id);
         member.receive(
                 group.addressOf(from),
-                new RaftMessage.AppendRequest(
+                new LogMessage.AppendRequest(
                         terms[terms.length - 1], 0, 0, entries, 0, HybridTime.ZERO, 0));
         member.runUntilIdle();
     }
@@ -486,7 +487,7 @@ final class EtcdTranscriptsTest {
         // Only the snapshot passes; meanwhile more is committed, which it does not hold.
         group.dropWhen((letter, all) ->
                 letter.to().equals(r(3))
-                        && letter.message() instanceof RaftMessage.AppendRequest append
+                        && letter.message() instanceof LogMessage.AppendRequest append
                         && !append.entries().isEmpty());
         group.advance(Duration.ofMillis(500));
         group.put(1, "foo");
@@ -507,7 +508,7 @@ final class EtcdTranscriptsTest {
         group.addUninitialized(4);
         group.change(1, new AddLearner(member(4)));
         group.advance(Duration.ofSeconds(1));
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendResponse);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendResponse);
         group.change(1, new AddVoter(member(4)), new Remove(r(1)));
         group.runUntilIdle();
         assertThat(configuration(group.get(4)).isJoint()).isTrue();

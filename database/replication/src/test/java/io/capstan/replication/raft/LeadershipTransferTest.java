@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.replication.log.LogMessage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class LeadershipTransferTest {
         group.runUntilIdle();
         group.administer(1, new AdminOperation.TransferLeadership(r(3)));
         assertThat(group.network)
-                .noneMatch(letter -> letter.message() instanceof RaftMessage.TimeoutNow);
+                .noneMatch(letter -> letter.message() instanceof LogMessage.TimeoutNow);
         group.heal();
         group.advance(Duration.ofMillis(300));
         assertThat(group.get(3).leads()).isTrue();

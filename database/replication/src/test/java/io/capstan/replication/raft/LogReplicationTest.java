@@ -13,6 +13,8 @@ import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.log.LogRecord;
 import io.capstan.kernel.protocol.ReplicationOptions;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Replication of the log. Raft thesis chapters 3.5 and 3.6, 10.2.1.
 final class LogReplicationTest {
-    static RaftMessage.AppendRequest append(
+    static LogMessage.AppendRequest append(
             long term, long previousIndex, long previousTerm, long commit, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < terms.length; i++) {
@@ -29,11 +31,11 @@ final class LogReplicationTest {
             HybridTime stamp = new HybridTime(1000 * terms[i] + index);
             entries.add(new Entry(index, terms[i], stamp, Entry.Kind.NOOP, Bytes.EMPTY));
         }
-        return new RaftMessage.AppendRequest(
+        return new LogMessage.AppendRequest(
                 term, previousIndex, previousTerm, entries, commit, HybridTime.ZERO, 0);
     }
 
-    private static List<RaftMessage> sentBy(TestGroup group) {
+    private static List<TermMessage> sentBy(TestGroup group) {
         return group.network.stream().map(TestGroup.SentMessage::message).toList();
     }
 
@@ -46,7 +48,7 @@ final class LogReplicationTest {
         follower.receive(group.addressOf(r(1)), append(1, 3, 1, 0, 1));
         follower.runUntilIdle();
         assertThat(log(follower)).isEqualTo("1/1 1/2");
-        assertThat(sentBy(group)).contains(new RaftMessage.AppendRejected(1, 3, 2, 1, false));
+        assertThat(sentBy(group)).contains(new LogMessage.AppendRejected(1, 3, 2, 1, false));
     }
 
     @Test
@@ -59,7 +61,7 @@ final class LogReplicationTest {
         assertThat(sentBy(group)).isEmpty();
         follower.sync();
         follower.runUntilIdle();
-        assertThat(sentBy(group)).containsExactly(new RaftMessage.AppendResponse(1, 2));
+        assertThat(sentBy(group)).containsExactly(new LogMessage.AppendResponse(1, 2));
     }
 
     @Test
@@ -125,12 +127,12 @@ final class LogReplicationTest {
         group.partition(1L, 2L);
         group.put(1, "old");
         group.runUntilIdle();
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendRequest);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendRequest);
         group.elect(3);
         group.get(3).crash();
         // r1 is leader again and sends its old entry to a majority; its own no-op reaches nobody.
         group.dropWhen((letter, all) ->
-                letter.message() instanceof RaftMessage.AppendRequest append
+                letter.message() instanceof LogMessage.AppendRequest append
                         && append.previousIndex() >= 2
                         && all.get(letter.to().value()).raft().log.lastIndex() >= 2);
         group.elect(1);
@@ -147,7 +149,7 @@ final class LogReplicationTest {
     void entriesOfAnOlderTermAreCommittedWithTheFirstOfTheNewTerm() {
         TestGroup group = TestGroup.of(3);
         TestMember first = group.elect(1);
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendResponse);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendResponse);
         group.put(1, "a");
         group.runUntilIdle();
         assertThat(first.raft().commit).isEqualTo(1);
@@ -174,12 +176,12 @@ final class LogReplicationTest {
         slow.runUntilIdle();
         assertThat(slow.raft().log.durable()).isZero();
         assertThat(sentBy(group))
-                .doesNotContain(new RaftMessage.AppendResponse(3, 1))
-                .doesNotContain(new RaftMessage.AppendResponse(3, 2));
+                .doesNotContain(new LogMessage.AppendResponse(3, 1))
+                .doesNotContain(new LogMessage.AppendResponse(3, 2));
         slow.sync();
         slow.runUntilIdle();
         assertThat(slow.raft().log.durable()).isEqualTo(2);
-        assertThat(sentBy(group)).contains(new RaftMessage.AppendResponse(3, 2));
+        assertThat(sentBy(group)).contains(new LogMessage.AppendResponse(3, 2));
     }
 
     @Test
@@ -198,7 +200,7 @@ final class LogReplicationTest {
                 behind.history.stream()
                         .filter(e ->
                                 e instanceof OutboxCall.Send s
-                                        && s.message() instanceof RaftMessage.AppendRejected)
+                                        && s.message() instanceof LogMessage.AppendRejected)
                         .count();
         assertThat(rejections).isLessThanOrEqualTo(2);
         assertThat(log(behind)).isEqualTo(log(leader));
@@ -240,7 +242,7 @@ final class LogReplicationTest {
         long toSecond =
                 group.network.stream()
                         .filter(l -> l.to().equals(r(2)))
-                        .filter(l -> l.message() instanceof RaftMessage.AppendRequest)
+                        .filter(l -> l.message() instanceof LogMessage.AppendRequest)
                         .count();
         assertThat(toSecond).isEqualTo(3);
         group.runUntilIdle();
@@ -361,7 +363,7 @@ final class LogReplicationTest {
         assertThat(follower.raft().log.previousIndex()).isEqualTo(applied - 128);
     }
 
-    private static ActorInput<RaftMessage> diskFull() {
+    private static ActorInput<TermMessage> diskFull() {
         return new ActorInput.PressureChanged<>(
                 new ResourcePressure(ResourcePressure.Resource.DISK, ResourcePressure.Level.FULL));
     }

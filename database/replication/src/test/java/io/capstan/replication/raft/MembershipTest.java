@@ -19,7 +19,9 @@ import io.capstan.core.shard.Member;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.log.Entry;
 import io.capstan.replication.log.ConfigurationHistory;
+import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.Role;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -231,7 +233,7 @@ final class MembershipTest {
     @Test
     void aLeaderThatHasCommittedNothingInItsTermChangesNoMembers() {
         TestGroup group = TestGroup.of(3);
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendRequest);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendRequest);
         group.elect(1);
         assertThat(refusalReason(group, new Remove(r(3)))).contains("committed nothing yet");
     }
@@ -262,7 +264,7 @@ final class MembershipTest {
     }
 
     private static boolean removes(ReplicaId replica, TestGroup.SentMessage letter) {
-        return letter.message() instanceof RaftMessage.AppendRequest append
+        return letter.message() instanceof LogMessage.AppendRequest append
                 && append.entries().stream()
                         .filter(entry -> entry.kind() == Entry.Kind.CONFIGURATION)
                         .map(entry -> ConfigurationHistory.decoded(entry.body()).configuration())
@@ -277,7 +279,7 @@ final class MembershipTest {
         unborn.runUntilIdle();
         assertThat(group.network)
                 .extracting(TestGroup.SentMessage::message)
-                .contains(new RaftMessage.AppendRejected(1, 0, 0, 0, true));
+                .contains(new LogMessage.AppendRejected(1, 0, 0, 0, true));
         assertThat(unborn.raft().log.lastIndex()).isZero();
     }
 
@@ -287,7 +289,7 @@ final class MembershipTest {
         TestMember unborn = group.addUninitialized(4);
         group.nanos += 5_000_000_000L;
         unborn.receive(group.addressOf(r(2)), new RaftMessage.VoteRequest(2, 5, 1, false));
-        RaftMessage granted = new RaftMessage.VoteResponse(2, true);
+        TermMessage granted = new RaftMessage.VoteResponse(2, true);
         assertThat(group.network)
                 .extracting(TestGroup.SentMessage::message)
                 .doesNotContain(granted);

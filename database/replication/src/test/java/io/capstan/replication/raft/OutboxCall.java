@@ -13,6 +13,7 @@ import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.LogRecord;
 import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 
 /// One call of an outbox, as a value.
@@ -20,7 +21,7 @@ sealed interface OutboxCall {
     record Persist(long ticket, LogRecord record) implements OutboxCall {}
 
     /// `ticket`: 0 if the message is sent immediately.
-    record Send(long ticket, ActorAddress to, RaftMessage message) implements OutboxCall {}
+    record Send(long ticket, ActorAddress to, TermMessage message) implements OutboxCall {}
 
     record Apply(long index, long term, HybridTime stamp, Command command, ReplicaEvidence holders)
             implements OutboxCall {}

@@ -13,6 +13,8 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.log.SnapshotChunk;
 import io.capstan.replication.log.HardState;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,13 +26,13 @@ import org.junit.jupiter.api.Test;
 final class RaftCodecTest {
     private static final HybridTime STAMP = HybridTime.ofMillis(1_700_000_000_000L);
 
-    static final List<RaftMessage> SAMPLES =
+    static final List<TermMessage> SAMPLES =
             List.of(
                     new RaftMessage.PreVoteRequest(7, 300, 6),
                     new RaftMessage.PreVoteResponse(7, 8, true),
                     new RaftMessage.VoteRequest(8, 300, 6, true),
                     new RaftMessage.VoteResponse(8, false),
-                    new RaftMessage.AppendRequest(
+                    new LogMessage.AppendRequest(
                             8,
                             300,
                             6,
@@ -45,13 +47,13 @@ final class RaftCodecTest {
                             299,
                             STAMP.previous(),
                             302),
-                    new RaftMessage.AppendResponse(8, 302),
-                    new RaftMessage.AppendRejected(8, 300, 250, 5, true),
-                    new RaftMessage.Heartbeat(8, 12, 302, STAMP, 302, 303, true),
-                    new RaftMessage.HeartbeatResponse(8, 12, 303, 302, true),
-                    new RaftMessage.ReadIndexRequest(8, Long.MAX_VALUE),
-                    new RaftMessage.ReadIndexResponse(8, 77, 302, true),
-                    new RaftMessage.SnapshotRequest(
+                    new LogMessage.AppendResponse(8, 302),
+                    new LogMessage.AppendRejected(8, 300, 250, 5, true),
+                    new LogMessage.Heartbeat(8, 12, 302, STAMP, 302, 303, true),
+                    new LogMessage.HeartbeatResponse(8, 12, 303, 302, true),
+                    new LogMessage.ReadIndexRequest(8, Long.MAX_VALUE),
+                    new LogMessage.ReadIndexResponse(8, 77, 302, true),
+                    new LogMessage.SnapshotRequest(
                             8,
                             -5,
                             STAMP,
@@ -63,10 +65,10 @@ final class RaftCodecTest {
                                     2,
                                     true,
                                     Bytes.utf8("rows"))),
-                    new RaftMessage.SnapshotResponse(8, -5, 3),
-                    new RaftMessage.TimeoutNow(8));
+                    new LogMessage.SnapshotResponse(8, -5, 3),
+                    new LogMessage.TimeoutNow(8));
 
-    private static final List<RaftMessage> OF_MEMORY =
+    private static final List<TermMessage> OF_MEMORY =
             List.of(
                     new RaftMessage.RefillRequest(8, 5, 3),
                     new RaftMessage.RefillTarget(8, 5, 4),
@@ -83,29 +85,29 @@ final class RaftCodecTest {
                         "2308000000000000000501000000000000000009");
     }
 
-    private static Bytes encoded(RaftMessage message) {
+    private static Bytes encoded(TermMessage message) {
         WireWriter out = new WireWriter();
         RaftCodec.INSTANCE.write(message, out);
         return out.bytes();
     }
 
-    private static RaftMessage decoded(Bytes bytes) {
+    private static TermMessage decoded(Bytes bytes) {
         WireReader in = new WireReader(bytes);
-        RaftMessage message = RaftCodec.INSTANCE.read(in);
+        TermMessage message = RaftCodec.INSTANCE.read(in);
         in.requireEnd();
         return message;
     }
 
     @Test
     void everyKindOfMessageRoundTrips() {
-        List<RaftMessage> all = Stream.concat(SAMPLES.stream(), OF_MEMORY.stream()).toList();
+        List<TermMessage> all = Stream.concat(SAMPLES.stream(), OF_MEMORY.stream()).toList();
         assertThat(all.stream().<Class<?>>map(Object::getClass))
                 .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(RaftMessage.class, RaftMessage.OfMemory.class)
+                        Stream.of(LogMessage.class, RaftMessage.class, RaftMessage.OfMemory.class)
                                 .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
                                 .filter(Class::isRecord)
                                 .toList());
-        for (RaftMessage message : all) assertThat(decoded(encoded(message))).isEqualTo(message);
+        for (TermMessage message : all) assertThat(decoded(encoded(message))).isEqualTo(message);
     }
 
     @Test
@@ -120,7 +122,7 @@ final class RaftCodecTest {
 
     static List<String> golden() {
         List<String> lines = new ArrayList<>();
-        for (RaftMessage message : SAMPLES) {
+        for (TermMessage message : SAMPLES) {
             String kind = message.getClass().getSimpleName();
             lines.add(kind + " " + encoded(message).hex());
         }
@@ -138,7 +140,7 @@ final class RaftCodecTest {
                 bytes[random.below(bytes.length)] = (byte) random.nextLong();
             Bytes broken = Bytes.wrap(bytes).slice(0, 1 + random.below(bytes.length));
             try {
-                RaftMessage message = decoded(broken);
+                TermMessage message = decoded(broken);
                 assertThat(encoded(message).length()).isLessThanOrEqualTo(broken.length());
             } catch (MalformedDataException expected) {
                 assertThat(expected).hasMessageNotContaining("null");
@@ -149,7 +151,7 @@ final class RaftCodecTest {
     @Test
     void entriesThatDoNotFollowEachOtherAreRefused() {
         Entry stray = new Entry(9, 1, STAMP, Entry.Kind.NOOP, Bytes.EMPTY);
-        var append = new RaftMessage.AppendRequest(1, 3, 1, List.of(stray), 0, HybridTime.ZERO, 0);
+        var append = new LogMessage.AppendRequest(1, 3, 1, List.of(stray), 0, HybridTime.ZERO, 0);
         assertThatThrownBy(() -> decoded(encoded(append)))
                 .isInstanceOf(MalformedDataException.class);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.replication.log.LogGroupInvariants;
+import io.capstan.replication.log.TermMessage;
 import org.junit.jupiter.api.Test;
 
 /// The invariants detect violations.
@@ -18,7 +19,7 @@ final class RaftGroupInvariantsTest {
 
     @Test
     void twoCommittedEntriesAtOneIndexAreDetected() {
-        var watcher = new LogGroupInvariants<RaftMessage>();
+        var watcher = new LogGroupInvariants<TermMessage>();
         TestMember one = TestGroup.of(3).get(2);
         TestMember other = TestGroup.of(3).get(3);
         watcher.checkAfterStep(r(2), one.replica);
@@ -33,7 +34,7 @@ final class RaftGroupInvariantsTest {
 
     @Test
     void twoLeadersOfOneTermAreDetected() {
-        var watcher = new LogGroupInvariants<RaftMessage>();
+        var watcher = new LogGroupInvariants<TermMessage>();
         TestGroup one = TestGroup.of(3);
         TestGroup other = TestGroup.of(3);
         watcher.checkAfterStep(r(1), one.elect(1).replica);
@@ -44,7 +45,7 @@ final class RaftGroupInvariantsTest {
 
     @Test
     void aLeaderThatLacksACommittedEntryIsDetected() {
-        var watcher = new LogGroupInvariants<RaftMessage>();
+        var watcher = new LogGroupInvariants<TermMessage>();
         TestMember member = TestGroup.of(3).get(2);
         watcher.checkAfterStep(r(2), member.replica);
         committed(member, 1, 1, 1, 1);

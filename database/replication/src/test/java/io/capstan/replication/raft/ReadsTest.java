@@ -18,6 +18,7 @@ import io.capstan.kernel.time.CurrentTime;
 import io.capstan.kernel.time.TimeInterval;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.Lease;
+import io.capstan.replication.log.LogMessage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -112,7 +113,7 @@ final class ReadsTest {
     void theLeaseIsVoidOnceATransferIsSentAndStaysVoid() {
         TestGroup group = groupWithLeader();
         group.administer(1, new AdminOperation.TransferLeadership(r(2)));
-        group.drop(letter -> letter.message() instanceof RaftMessage.TimeoutNow);
+        group.drop(letter -> letter.message() instanceof LogMessage.TimeoutNow);
         group.advance(Duration.ofMillis(1500));
         assertThat(group.get(1).leads()).isTrue();
         group.partition(1L);
@@ -143,7 +144,7 @@ final class ReadsTest {
             group.get(1)
                     .receive(
                             group.addressOf(r(id)),
-                            new RaftMessage.HeartbeatResponse(1, round, 2, 2, false));
+                            new LogMessage.HeartbeatResponse(1, round, 2, 2, false));
         assertThat(group.served(read)).isEmpty();
         group.runUntilIdle();
         assertThat(group.served(read)).hasSize(1);
@@ -163,7 +164,7 @@ final class ReadsTest {
     @Test
     void aNewLeaderServesNothingBeforeItsTermHasCommitted() {
         TestGroup group = groupWithLeader();
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendRequest);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendRequest);
         group.elect(2);
         var read = group.read(2, NEW);
         group.advance(Duration.ofMillis(300));
@@ -202,13 +203,13 @@ final class ReadsTest {
     void anAnswerToAnOlderQuestionServesNoReadAskedSince() {
         TestGroup group = groupWithLeader();
         var old = group.read(3, NEW);
-        var letter = (RaftMessage.ReadIndexRequest) group.network.getFirst().message();
+        var letter = (LogMessage.ReadIndexRequest) group.network.getFirst().message();
         group.network.clear();
         group.get(3).fire("reads");
         group.get(3)
                 .receive(
                         group.addressOf(r(1)),
-                        new RaftMessage.ReadIndexResponse(1, letter.correlationId(), 0, true));
+                        new LogMessage.ReadIndexResponse(1, letter.correlationId(), 0, true));
         assertThat(group.served(old)).isEmpty();
         group.runUntilIdle();
         assertThat(group.served(old)).hasSize(1);
@@ -382,7 +383,7 @@ final class ReadsTest {
     @Test
     void aLeaderClosesNothingBeforeItsTermHasCommitted() {
         TestGroup group = groupWithLeader();
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.AppendRequest);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.AppendRequest);
         TestMember next = group.elect(2);
         group.advance(Duration.ofMillis(300));
         assertThat(((Leader) next.raft().role).closed).isEqualTo(HybridTime.ZERO);

@@ -16,12 +16,13 @@ import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.log.FetchRequest;
 import io.capstan.kernel.log.LogRecord;
 import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Records the calls of an actor, in order.
-final class RecordingOutbox implements Outbox<RaftMessage> {
+final class RecordingOutbox implements Outbox<TermMessage> {
     private final List<OutboxCall> effects = new ArrayList<>();
     private long tickets;
 
@@ -43,12 +44,12 @@ final class RecordingOutbox implements Outbox<RaftMessage> {
     }
 
     @Override
-    public void send(ActorAddress to, RaftMessage message) {
+    public void send(ActorAddress to, TermMessage message) {
         effects.add(new OutboxCall.Send(0, to, message));
     }
 
     @Override
-    public void sendWhenDurable(long ticket, ActorAddress to, RaftMessage message) {
+    public void sendWhenDurable(long ticket, ActorAddress to, TermMessage message) {
         effects.add(new OutboxCall.Send(ticket, to, message));
     }
 

@@ -96,9 +96,7 @@ final class ShardChangeTest {
                         () -> Localities.NONE,
                         Keyring.NONE,
                         ShardPrograms.BUILT_IN);
-        assertThat(
-                        new LogState(context, fresh.disk.recovered(r(1)), RaftMessages.INSTANCE)
-                                .log.lastStamp())
+        assertThat(new LogState(context, fresh.disk.recovered(r(1))).log.lastStamp())
                 .isEqualTo(splitAt);
     }
 }

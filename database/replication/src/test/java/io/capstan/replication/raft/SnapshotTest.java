@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.log.SnapshotChunk;
+import io.capstan.replication.log.LogMessage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,13 +56,13 @@ final class SnapshotTest {
         var descriptor = follower.raft().configurations.descriptor();
         SnapshotChunk old = new SnapshotChunk(3, 1, descriptor, 0, true, Bytes.EMPTY);
         follower.receive(
-                group.addressOf(r(1)), new RaftMessage.SnapshotRequest(1, 9, HybridTime.ZERO, old));
+                group.addressOf(r(1)), new LogMessage.SnapshotRequest(1, 9, HybridTime.ZERO, old));
         follower.runUntilIdle();
         assertThat(installs(follower)).isZero();
         assertThat(follower.disk.state).hasSize(5);
         assertThat(group.network)
                 .extracting(TestGroup.SentMessage::message)
-                .contains(new RaftMessage.AppendResponse(1, 6));
+                .contains(new LogMessage.AppendResponse(1, 6));
     }
 
     @Test
@@ -73,7 +74,7 @@ final class SnapshotTest {
         SnapshotChunk chunk = new SnapshotChunk(2, 1, descriptor, 0, true, Bytes.EMPTY);
         follower.receive(
                 group.addressOf(r(1)),
-                new RaftMessage.SnapshotRequest(1, 9, HybridTime.ZERO, chunk));
+                new LogMessage.SnapshotRequest(1, 9, HybridTime.ZERO, chunk));
         follower.runUntilIdle();
         assertThat(installs(follower)).isZero();
         assertThat(follower.raft().commit).isEqualTo(2);
@@ -148,7 +149,7 @@ final class SnapshotTest {
     @Test
     void aLostChunkIsSentAgain() {
         TestGroup group = groupWithLaggingFollower(1 << 20);
-        group.dropWhen((letter, all) -> letter.message() instanceof RaftMessage.SnapshotRequest);
+        group.dropWhen((letter, all) -> letter.message() instanceof LogMessage.SnapshotRequest);
         group.advance(Duration.ofMillis(500));
         assertThat(installs(group.get(3))).isZero();
         group.heal();

@@ -29,6 +29,7 @@ import io.capstan.kernel.log.Entry;
 import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogGroupInvariants;
+import io.capstan.replication.log.TermMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,7 +42,7 @@ import java.util.function.Function;
 /// A few replicas of one shard with a network and a clock that the test controls: nothing happens
 /// unless the test says so.
 final class TestGroup {
-    record SentMessage(long number, ReplicaId from, ReplicaId to, RaftMessage message) {
+    record SentMessage(long number, ReplicaId from, ReplicaId to, TermMessage message) {
         @Override
         public String toString() {
             return from + "->" + to + " " + message;
@@ -57,7 +58,7 @@ final class TestGroup {
     final List<SentMessage> network = new ArrayList<>();
     final ReplicationOptions options;
     long nanos = 1_000_000_000L;
-    private final LogGroupInvariants<RaftMessage> invariants = new LogGroupInvariants<>();
+    private final LogGroupInvariants<TermMessage> invariants = new LogGroupInvariants<>();
     private BiPredicate<SentMessage, TestGroup> dropped = (letter, group) -> false;
     private long requests;
     private long messageCount;
@@ -129,7 +130,7 @@ final class TestGroup {
 
     // ------------------------------------------------------------------ network
 
-    void send(TestMember from, ActorAddress to, RaftMessage message) {
+    void send(TestMember from, ActorAddress to, TermMessage message) {
         network.add(new SentMessage(++messageCount, from.id, to.replica(), message));
     }
 

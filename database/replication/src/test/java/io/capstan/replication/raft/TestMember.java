@@ -29,6 +29,7 @@ import io.capstan.kernel.time.HybridClock;
 import io.capstan.kernel.time.TimeInterval;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.TermMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ final class TestMember {
     private final HybridClock hybrid = new HybridClock(1000);
     private RecordingOutbox out = new RecordingOutbox();
     private final TreeMap<String, Long> timers = new TreeMap<>();
-    private final ArrayDeque<ActorInput<RaftMessage>> inputs = new ArrayDeque<>();
+    private final ArrayDeque<ActorInput<TermMessage>> inputs = new ArrayDeque<>();
     private final List<OutboxCall.Send> waiting = new ArrayList<>();
     private final List<OutboxCall.Serve> serving = new ArrayList<>();
     private final TreeMap<RequestId, Long> commands = new TreeMap<>();
@@ -126,7 +127,7 @@ final class TestMember {
 
     // ------------------------------------------------------------------ steps
 
-    void step(ActorInput<RaftMessage> input) {
+    void step(ActorInput<TermMessage> input) {
         if (!up) return;
         replica.on(now(), input, out);
         replica.checkInvariants();
@@ -292,11 +293,11 @@ final class TestMember {
         boolean any = false;
         while (up) {
             if (autoSync && disk.hasPending()) sync();
-            ActorInput<RaftMessage> input = inputs.poll();
+            ActorInput<TermMessage> input = inputs.poll();
             if (input == null && isDue("flush")) input = due("flush");
             if (input == null) break;
             any = true;
-            if (input instanceof ActorInput.RecordsDurable<RaftMessage>(long ticket))
+            if (input instanceof ActorInput.RecordsDurable<TermMessage>(long ticket))
                 release(ticket);
             step(input);
         }
@@ -308,7 +309,7 @@ final class TestMember {
         return at != null && at <= cluster.nanos;
     }
 
-    private ActorInput<RaftMessage> due(String timer) {
+    private ActorInput<TermMessage> due(String timer) {
         timers.remove(timer);
         return new ActorInput.TimerFired<>(new Timer(timer));
     }
@@ -350,7 +351,7 @@ final class TestMember {
         step(new ActorInput.RequestReceived<>(request));
     }
 
-    void receive(ActorAddress from, RaftMessage message) {
+    void receive(ActorAddress from, TermMessage message) {
         step(new ActorInput.MessageReceived<>(from, message));
     }
 

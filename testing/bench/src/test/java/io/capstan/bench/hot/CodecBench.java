@@ -18,7 +18,8 @@ import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.log.Entry;
-import io.capstan.replication.raft.RaftMessage;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.TermMessage;
 import io.capstan.replication.raft.RaftProtocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
 public class CodecBench {
-    private static final Codec<RaftMessage> RAFT = new RaftProtocol().codec();
+    private static final Codec<TermMessage> RAFT = new RaftProtocol().codec();
     private static final HybridTime STAMP = HybridTime.ofMillis(1_000_000_000);
 
     private final Request request = new PutGenerator().request();
@@ -57,7 +58,7 @@ public class CodecBench {
         @Param({"1", "64"})
         public int entries = 1;
 
-        private RaftMessage message = append(1);
+        private TermMessage message = append(1);
         private Bytes frame = frame(message);
 
         @Setup
@@ -67,14 +68,14 @@ public class CodecBench {
         }
     }
 
-    private static RaftMessage append(int count) {
+    private static TermMessage append(int count) {
         PutGenerator requests = new PutGenerator();
         List<Entry> all = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             Bytes body = bytes(CommandCodec.INSTANCE, requests.command());
             all.add(new Entry(i, 1, STAMP, Entry.Kind.COMMAND, body));
         }
-        return new RaftMessage.AppendRequest(1, 0, 0, all, 0, STAMP, 0);
+        return new LogMessage.AppendRequest(1, 0, 0, all, 0, STAMP, 0);
     }
 
     private static <T> Bytes bytes(Codec<T> codec, T value) {
@@ -83,7 +84,7 @@ public class CodecBench {
         return out.bytes();
     }
 
-    private static Bytes frame(RaftMessage message) {
+    private static Bytes frame(TermMessage message) {
         Envelope envelope =
                 new Envelope(
                         Envelope.REPLICATION,
@@ -116,7 +117,7 @@ public class CodecBench {
     }
 
     @Benchmark
-    public RaftMessage decodeAppend(Append append) {
+    public TermMessage decodeAppend(Append append) {
         Frame frame = FrameCodec.decode(append.frame);
         return RAFT.read(new WireReader(frame.envelopes().getFirst().body()));
     }

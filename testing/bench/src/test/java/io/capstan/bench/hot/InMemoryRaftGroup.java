@@ -34,7 +34,7 @@ import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.kernel.time.HybridClock;
 import io.capstan.kernel.time.TimeInterval;
-import io.capstan.replication.raft.RaftMessage;
+import io.capstan.replication.log.TermMessage;
 import io.capstan.replication.raft.RaftProtocol;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -120,14 +120,14 @@ final class InMemoryRaftGroup {
         return inputs;
     }
 
-    private record PendingMessage(long ticket, ActorAddress to, RaftMessage message) {}
+    private record PendingMessage(long ticket, ActorAddress to, TermMessage message) {}
 
     /// One replica, with the parts of a host that it needs.
-    final class GroupMember implements Outbox<RaftMessage> {
+    final class GroupMember implements Outbox<TermMessage> {
         private final ActorAddress address;
-        private final Replica<RaftMessage> replica;
+        private final Replica<TermMessage> replica;
         private final HybridClock hybrid = new HybridClock(CLOCK_ERROR_MILLIS);
-        private final ArrayDeque<ActorInput<RaftMessage>> inbox = new ArrayDeque<>();
+        private final ArrayDeque<ActorInput<TermMessage>> inbox = new ArrayDeque<>();
         private final ArrayDeque<PendingMessage> messagesAwaitingSync = new ArrayDeque<>();
         private final ArrayDeque<Timer> immediateTimers = new ArrayDeque<>();
         private long lastTicket;
@@ -166,7 +166,7 @@ final class InMemoryRaftGroup {
                     true);
         }
 
-        void enqueue(ActorInput<RaftMessage> input) {
+        void enqueue(ActorInput<TermMessage> input) {
             inbox.addLast(input);
         }
 
@@ -174,7 +174,7 @@ final class InMemoryRaftGroup {
         /// none.
         boolean runTurn() {
             boolean any = false;
-            for (ActorInput<RaftMessage> input = nextInput(); input != null; input = nextInput()) {
+            for (ActorInput<TermMessage> input = nextInput(); input != null; input = nextInput()) {
                 nanos += TURN_NANOS;
                 inputs++;
                 replica.on(now(), input, this);
@@ -183,8 +183,8 @@ final class InMemoryRaftGroup {
             return any;
         }
 
-        private @Nullable ActorInput<RaftMessage> nextInput() {
-            ActorInput<RaftMessage> input = inbox.poll();
+        private @Nullable ActorInput<TermMessage> nextInput() {
+            ActorInput<TermMessage> input = inbox.poll();
             if (input != null) return input;
             Timer timer = immediateTimers.poll();
             if (timer != null) return new ActorInput.TimerFired<>(timer);
@@ -194,7 +194,7 @@ final class InMemoryRaftGroup {
             return new ActorInput.EntriesApplied<>(new Position.LogIndex(appliedIndex));
         }
 
-        private ActorInput<RaftMessage> persisted() {
+        private ActorInput<TermMessage> persisted() {
             durableTicket = lastTicket;
             while (!messagesAwaitingSync.isEmpty()) {
                 PendingMessage letter = messagesAwaitingSync.removeFirst();
@@ -215,13 +215,13 @@ final class InMemoryRaftGroup {
         }
 
         @Override
-        public void send(ActorAddress to, RaftMessage message) {
+        public void send(ActorAddress to, TermMessage message) {
             members.get((int) to.replica().value() - 1)
                     .enqueue(new ActorInput.MessageReceived<>(address, message));
         }
 
         @Override
-        public void sendWhenDurable(long ticket, ActorAddress to, RaftMessage message) {
+        public void sendWhenDurable(long ticket, ActorAddress to, TermMessage message) {
             if (ticket <= durableTicket) send(to, message);
             else messagesAwaitingSync.addLast(new PendingMessage(ticket, to, message));
         }
