@@ -9,10 +9,10 @@ import java.util.Optional;
 
 /// Sorts the cluster's refusals by what a SQL client should do about them. The message keeps the
 /// cluster's own code. Only an unknown outcome becomes an unknown commit, and always does.
-final class StoreFailures {
+public final class StoreFailures {
     private StoreFailures() {}
 
-    static KvException translate(CapstanException failure) {
+    public static KvException translate(CapstanException failure) {
         if (failure.is(TransactionFailure.STALE_SNAPSHOT))
             return new KvException(
                     Kind.STALE_SNAPSHOT, TransactionFailure.STALE_SNAPSHOT.message());
@@ -35,36 +35,19 @@ final class StoreFailures {
     }
 
     private static Kind kind(ErrorCode code) {
-        return switch (code) {
+        return switch (code.category()) {
+            case NO_MAJORITY, REPLICA_UNAVAILABLE, UNAVAILABLE, TIMED_OUT -> Kind.UNAVAILABLE;
+            case OVERLOADED -> code == ErrorCode.RATE_LIMITED ? Kind.RATE_LIMITED : Kind.OVERLOADED;
+            case NO_SPACE -> Kind.DISK_FULL;
+            case CONFLICT -> {
+                if (code == ErrorCode.ROW_LOCKED) yield Kind.LOCK_NOT_AVAILABLE;
+                yield code == ErrorCode.DEADLOCK ? Kind.DEADLOCK : Kind.SERIALIZATION;
+            }
             // A new run finds the new leader, or the table that has replaced a dropped one.
-            case TRANSACTION_CONFLICT, TRANSACTION_ENDED, COMMIT_INTERRUPTED, UNKNOWN_TABLE ->
-                    Kind.SERIALIZATION;
-            case DEADLOCK -> Kind.DEADLOCK;
-            case OVERLOADED -> Kind.OVERLOADED;
-            case DISK_FULL -> Kind.DISK_FULL;
-            case RATE_LIMITED -> Kind.RATE_LIMITED;
-
-            case ROW_LOCKED -> Kind.LOCK_NOT_AVAILABLE;
-            case TRANSACTION_TOO_LARGE,
-                    KEY_TOO_LARGE,
-                    VALUE_TOO_LARGE,
-                    TOO_MANY_PARTS,
-                    TOO_MANY_SIBLINGS ->
-                    Kind.TOO_LARGE;
-
-            case LEVEL_UNAVAILABLE,
-                    BELOW_FLOOR,
-                    IMPOSSIBLE_POLICY,
-                    NOT_ENOUGH_NODES,
-                    NOT_TRANSACTIONAL,
-                    SEVERAL_VALUES,
-                    WRONG_TYPE,
-                    VALUE_FULL,
-                    CONTEXT_REFUSED,
-                    INCOMPATIBLE_VERSION,
-                    MALFORMED ->
-                    Kind.UNSUPPORTED;
-            default -> Kind.UNAVAILABLE;
+            case INTERRUPTED, MISSING_TABLE -> Kind.SERIALIZATION;
+            case TOO_LARGE -> Kind.TOO_LARGE;
+            case DENIED -> Kind.DENIED;
+            case INVALID -> Kind.UNSUPPORTED;
         };
     }
 }

@@ -3,6 +3,7 @@ package io.capstan.node.router;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -15,78 +16,8 @@ final class RefusalRules {
 
     /// Whether another replica, or the same one a little later, may accept what one refused.
     static boolean isRetriedElsewhere(ErrorCode code) {
-        return switch (code) {
-            case NO_LEADER,
-                    NO_QUORUM,
-                    REPLICA_FAILED,
-                    NODE_STOPS,
-                    NODE_REMOVED,
-                    SHARD_MOVED,
-                    DISK_STALLED,
-                    CONTEXT_AHEAD,
-                    LEVEL_UNPROVEN ->
-                    true;
-            case OVERLOADED,
-                    RATE_LIMITED,
-                    DISK_FULL,
-                    EXPIRED,
-                    FORGOTTEN,
-                    CLOCK_AHEAD,
-                    NO_ANSWER,
-                    LEVEL_UNAVAILABLE,
-                    BELOW_FLOOR,
-                    HISTORY_LOST,
-                    UNKNOWN_TABLE,
-                    TABLE_EXISTS,
-                    IMPOSSIBLE_POLICY,
-                    SYSTEM_TABLE,
-                    NOT_ENOUGH_NODES,
-                    UNKNOWN_NODE,
-                    NODE_BUSY,
-                    NODE_UNFIT,
-                    ALTER_REFUSED,
-                    KEY_TOO_LARGE,
-                    VALUE_TOO_LARGE,
-                    SEVERAL_SHARDS,
-                    TOO_MANY_PARTS,
-                    MALFORMED,
-                    CONTEXT_REFUSED,
-                    TOO_MANY_SIBLINGS,
-                    SEVERAL_VALUES,
-                    WRONG_TYPE,
-                    VALUE_FULL,
-                    MEMBER_CHANGE_REFUSED,
-                    TRANSFER_REFUSED,
-                    NOT_OF_THIS_CLUSTER,
-                    INCOMPATIBLE_VERSION,
-                    TOO_SLOW,
-                    NO_SUCH_PAGE,
-                    WRONG_METHOD,
-                    NOT_READY,
-                    NOT_SAFE_TO_STOP,
-                    NODE_SILENT,
-                    CONSOLE_FORBIDDEN,
-                    TLS_FAILED,
-                    LOGIN_FAILED,
-                    PERMISSION_DENIED,
-                    UNKNOWN_ROLE,
-                    ROLE_EXISTS,
-                    UNKNOWN_SAGA,
-                    SAGA_EXISTS,
-                    INVALID_SAGA,
-                    SAGA_CANNOT_CHANGE,
-                    FEED_BEHIND,
-                    FEED_UNSUPPORTED,
-                    FEED_ENDED,
-                    TRANSACTION_CONFLICT,
-                    DEADLOCK,
-                    ROW_LOCKED,
-                    TRANSACTION_TOO_LARGE,
-                    TRANSACTION_ENDED,
-                    NOT_TRANSACTIONAL,
-                    COMMIT_INTERRUPTED ->
-                    false;
-        };
+        return code.category() == ErrorCategory.NO_MAJORITY
+                || code.category() == ErrorCategory.REPLICA_UNAVAILABLE;
     }
 
     /// Whether the replica was merely behind, so that another one may be able to answer at once.

@@ -147,22 +147,10 @@ record TableRequests(GatewayNode node, Cluster cluster, LiveReplicas replicas, i
                     required,
                     step,
                     outcome instanceof Outcome.Unknown(String why) ? why : outcome.toString());
-        return switch (code) {
-            case KEY_TOO_LARGE,
-                    VALUE_TOO_LARGE,
-                    VALUE_FULL,
-                    TOO_MANY_PARTS,
-                    MALFORMED,
-                    BELOW_FLOOR ->
-                    new StoreOutcome.Invalid(message);
-            case NO_QUORUM, NO_LEADER, NO_ANSWER, LEVEL_UNAVAILABLE, CONTEXT_AHEAD ->
-                    step == StoreOutcome.Step.READ && replicas.shortage(table, key, level) == null
-                            ? new StoreOutcome.Timeout(level, answered, required, step, message)
-                            : new StoreOutcome.Unavailable(level, required, answered);
-            case FORGOTTEN, EXPIRED ->
-                    new StoreOutcome.Timeout(level, answered, required, step, message);
-            default -> new StoreOutcome.Overloaded(message);
-        };
+        return StoreOutcome.ofRefusal(
+                code,
+                new StoreOutcome.Timeout(level, answered, required, step, message),
+                replicas.shortage(table, key, level) != null);
     }
 
     static Result.Rows rowsOf(Outcome.Done done) {

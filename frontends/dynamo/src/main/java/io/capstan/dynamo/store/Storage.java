@@ -32,22 +32,6 @@ import java.util.function.Consumer;
 public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
     static final List<Consistency> LATEST = List.of(Consistency.LINEARIZABLE);
 
-    /// The refusals that a repetition would meet again. All others get status 503, which the SDKs
-    /// retry.
-    private static final List<ErrorCode> LASTING =
-            List.of(
-                    ErrorCode.LEVEL_UNAVAILABLE,
-                    ErrorCode.BELOW_FLOOR,
-                    ErrorCode.TABLE_EXISTS,
-                    ErrorCode.IMPOSSIBLE_POLICY,
-                    ErrorCode.NOT_ENOUGH_NODES,
-                    ErrorCode.KEY_TOO_LARGE,
-                    ErrorCode.VALUE_TOO_LARGE,
-                    ErrorCode.TOO_MANY_PARTS,
-                    ErrorCode.MALFORMED,
-                    ErrorCode.TRANSACTION_TOO_LARGE,
-                    ErrorCode.NOT_TRANSACTIONAL);
-
     Storage(Cluster cluster, GatewayLoop loop) {
         this(cluster, loop, RequestMemory.uncounted());
     }
@@ -145,7 +129,7 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
                 ErrorType.SERVICE_UNAVAILABLE, "The request had no effect: " + reason);
     }
 
-    static ApiException error(Outcome outcome) {
+    public static ApiException error(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unknown(String reason) ->
                     new ApiException(
@@ -159,16 +143,17 @@ public record Storage(Cluster cluster, GatewayLoop loop, RequestMemory memory) {
     }
 
     private static ApiException refusal(ErrorCode code, String message) {
-        if (code == ErrorCode.UNKNOWN_TABLE) return notFound();
-        if (code == ErrorCode.OVERLOADED || code == ErrorCode.RATE_LIMITED)
-            return new ApiException(ErrorType.THROTTLING, message);
-        if (code == ErrorCode.PERMISSION_DENIED)
-            return new ApiException(ErrorType.ACCESS_DENIED, message);
-        if (code == ErrorCode.TRANSACTION_CONFLICT
-                || code == ErrorCode.DEADLOCK
-                || code == ErrorCode.ROW_LOCKED)
-            return new ApiException(
-                    ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
-        return LASTING.contains(code) ? ApiException.validation(message) : unavailable(message);
+        return switch (code.category()) {
+            case NO_MAJORITY, REPLICA_UNAVAILABLE, UNAVAILABLE, TIMED_OUT, INTERRUPTED ->
+                    unavailable(message);
+            case OVERLOADED -> new ApiException(ErrorType.THROTTLING, message);
+            case NO_SPACE -> new ApiException(ErrorType.LIMIT_EXCEEDED, message);
+            case CONFLICT ->
+                    new ApiException(
+                            ErrorType.TRANSACTION_CONFLICT, "Transaction is ongoing for the item");
+            case MISSING_TABLE -> notFound();
+            case DENIED -> new ApiException(ErrorType.ACCESS_DENIED, message);
+            case TOO_LARGE, INVALID -> ApiException.validation(message);
+        };
     }
 }

@@ -341,15 +341,22 @@ public final class Keyspace {
         if (!(outcome instanceof Outcome.Refused(ErrorCode code, String message)))
             return EtcdError.TIMEOUT.status();
         if (outcome.equals(Cluster.NO_MEMORY)) return EtcdError.NO_MEMORY.status();
-        return switch (code) {
-            case NO_LEADER, NO_QUORUM -> EtcdError.NO_LEADER.status();
-            case EXPIRED, NO_ANSWER -> EtcdError.TIMEOUT.status();
-            case OVERLOADED, RATE_LIMITED -> EtcdError.TOO_MANY_REQUESTS.status();
-            case DISK_FULL -> EtcdError.NO_SPACE.status();
-            case TOO_MANY_PARTS -> EtcdError.TRANSACTION_TOO_LARGE.status();
-            case PERMISSION_DENIED -> EtcdError.PERMISSION_DENIED.status();
-            case MALFORMED -> new Status(Status.INVALID_ARGUMENT, "capstan: " + message);
-            default -> new Status(Status.UNAVAILABLE, "capstan: " + message);
+        Status unavailable = new Status(Status.UNAVAILABLE, "capstan: " + message);
+        Status invalid = new Status(Status.INVALID_ARGUMENT, "capstan: " + message);
+        return switch (code.category()) {
+            case NO_MAJORITY -> EtcdError.NO_LEADER.status();
+            case TIMED_OUT -> EtcdError.TIMEOUT.status();
+            case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS.status();
+            case NO_SPACE -> EtcdError.NO_SPACE.status();
+            case TOO_LARGE ->
+                    code == ErrorCode.TOO_MANY_PARTS
+                            ? EtcdError.TRANSACTION_TOO_LARGE.status()
+                            : invalid;
+            case DENIED -> EtcdError.PERMISSION_DENIED.status();
+            // The others concern the gateway's table, which the caller has not chosen.
+            case INVALID -> code == ErrorCode.MALFORMED ? invalid : unavailable;
+            case REPLICA_UNAVAILABLE, UNAVAILABLE, CONFLICT, INTERRUPTED, MISSING_TABLE ->
+                    unavailable;
         };
     }
 }

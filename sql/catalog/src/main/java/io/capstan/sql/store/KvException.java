@@ -1,28 +1,40 @@
 package io.capstan.sql.store;
 
+import io.capstan.sql.error.SqlState;
 import java.util.Objects;
 
 /// A failure of the store. The message is written for the user.
 public final class KvException extends RuntimeException {
     /// What went wrong. Only after [#UNKNOWN_COMMIT] can the failed write have taken effect.
     public enum Kind {
-        SERIALIZATION,
-        DEADLOCK,
-        LOCK_NOT_AVAILABLE,
-        UNKNOWN_COMMIT,
-        TOO_LARGE,
-        CANCELLED,
-        UNAVAILABLE,
+        SERIALIZATION(SqlState.SERIALIZATION_FAILURE),
+        DEADLOCK(SqlState.DEADLOCK_DETECTED),
+        LOCK_NOT_AVAILABLE(SqlState.LOCK_NOT_AVAILABLE),
+        UNKNOWN_COMMIT(SqlState.TRANSACTION_RESOLUTION_UNKNOWN),
+        TOO_LARGE(SqlState.PROGRAM_LIMIT_EXCEEDED),
+        CANCELLED(SqlState.QUERY_CANCELED),
+        UNAVAILABLE(SqlState.CANNOT_CONNECT_NOW),
         /// The node sheds load. The message says when to retry.
-        OVERLOADED,
+        OVERLOADED(SqlState.INSUFFICIENT_RESOURCES),
         /// The same because of a rate limit.
-        RATE_LIMITED,
-        DISK_FULL,
-        EXPECTATION_FAILED,
+        RATE_LIMITED(SqlState.CONFIGURATION_LIMIT_EXCEEDED),
+        DISK_FULL(SqlState.DISK_FULL),
+        EXPECTATION_FAILED(SqlState.SERIALIZATION_FAILURE),
         /// See [KvFreshness].
-        STALE_SNAPSHOT,
-        SNAPSHOT_TOO_OLD,
-        UNSUPPORTED
+        STALE_SNAPSHOT(SqlState.SERIALIZATION_FAILURE),
+        SNAPSHOT_TOO_OLD(SqlState.SNAPSHOT_TOO_OLD),
+        DENIED(SqlState.INSUFFICIENT_PRIVILEGE),
+        UNSUPPORTED(SqlState.FEATURE_NOT_SUPPORTED);
+
+        private final SqlState state;
+
+        Kind(SqlState state) {
+            this.state = state;
+        }
+
+        public SqlState state() {
+            return state;
+        }
     }
 
     private final Kind kind;

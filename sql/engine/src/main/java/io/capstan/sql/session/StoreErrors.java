@@ -40,7 +40,7 @@ final class StoreErrors {
                     "cannot read stored data: " + failure.getMessage(),
                     failure);
         if (!(failure instanceof KvException store)) return failure;
-        var error = new SqlException(state(store.kind()), store.getMessage(), store);
+        var error = new SqlException(store.kind().state(), store.getMessage(), store);
         if (store.kind() == KvException.Kind.UNKNOWN_COMMIT)
             return error.withHint(
                     "Check whether the transaction took effect before you run it again.");
@@ -55,23 +55,5 @@ final class StoreErrors {
                                     .map(wait -> "in " + wait.toMillis() + " ms or later.")
                                     .orElse("later."));
         return store.isConflict() ? error.withHint("Run the transaction again.") : error;
-    }
-
-    private static SqlState state(KvException.Kind kind) {
-        return switch (kind) {
-            case SERIALIZATION, EXPECTATION_FAILED, STALE_SNAPSHOT ->
-                    SqlState.SERIALIZATION_FAILURE;
-            case DEADLOCK -> SqlState.DEADLOCK_DETECTED;
-            case LOCK_NOT_AVAILABLE -> SqlState.LOCK_NOT_AVAILABLE;
-            case UNKNOWN_COMMIT -> SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
-            case TOO_LARGE -> SqlState.PROGRAM_LIMIT_EXCEEDED;
-            case CANCELLED -> SqlState.QUERY_CANCELED;
-            case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
-            case OVERLOADED -> SqlState.INSUFFICIENT_RESOURCES;
-            case DISK_FULL -> SqlState.DISK_FULL;
-            case RATE_LIMITED -> SqlState.CONFIGURATION_LIMIT_EXCEEDED;
-            case SNAPSHOT_TOO_OLD -> SqlState.SNAPSHOT_TOO_OLD;
-            case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;
-        };
     }
 }
