@@ -22,6 +22,7 @@
     <module>database/transaction</module>
     <module>database/node</module>
     <module>frontends/client</module>
+    <module>frontends/json</module>
     <module>frontends/serving</module>
     <module>sql/syntax</module>
     <module>sql/values</module>
@@ -116,6 +117,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-postgres</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-dynamo</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId><version>${project.version}</version></dependency>

@@ -14,6 +14,6 @@
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-json</artifactId></dependency>
   </dependencies>
 </project>

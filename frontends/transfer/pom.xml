@@ -13,6 +13,6 @@
   <name>Capstan transfer: imports and exports rows</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-json</artifactId></dependency>
   </dependencies>
 </project>

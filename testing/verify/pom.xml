@@ -15,6 +15,6 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-json</artifactId></dependency>
   </dependencies>
 </project>

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.dynamo.request.Input;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.json.Json;
+import io.capstan.json.JsonText;
 import io.capstan.serving.http.Header;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.library.JsonText;
 import io.capstan.sim.gateway.HttpCall;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,6 @@
 package io.capstan.cli.balance;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.status.AdminClient;
@@ -11,6 +10,7 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.id.ShardId;
+import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterReport;
 import java.util.LinkedHashMap;
 import java.util.Map;

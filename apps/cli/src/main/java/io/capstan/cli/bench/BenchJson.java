@@ -1,9 +1,9 @@
 package io.capstan.cli.bench;
 
-import static io.capstan.cli.common.JsonObject.decimal;
+import static io.capstan.json.JsonObject.decimal;
 
 import io.capstan.bench.kv.BenchResult;
-import io.capstan.cli.common.JsonObject;
+import io.capstan.json.JsonObject;
 import java.util.Optional;
 
 /// The result of a measurement as one JSON object. Figures that are unavailable are left out. With

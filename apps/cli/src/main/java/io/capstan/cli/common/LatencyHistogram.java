@@ -1,5 +1,6 @@
 package io.capstan.cli.common;
 
+import io.capstan.json.JsonObject;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;

@@ -1,6 +1,6 @@
 package io.capstan.cli.config;
 
-import io.capstan.cli.common.JsonObject;
+import io.capstan.json.JsonObject;
 import io.capstan.server.config.ConfigError;
 import io.capstan.server.config.ConfigFile;
 import io.capstan.server.config.ConfigSource;

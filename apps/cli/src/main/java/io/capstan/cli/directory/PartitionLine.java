@@ -1,10 +1,10 @@
 package io.capstan.cli.directory;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.shard.Usage;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.Placement;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.capstan.cli.doctor;
 
-import io.capstan.cli.common.JsonObject;
+import io.capstan.json.JsonObject;
 import java.util.Locale;
 
 /// The result of one check: a verdict, what was observed, and advice if something is wrong

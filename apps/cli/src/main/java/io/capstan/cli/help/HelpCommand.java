@@ -1,7 +1,6 @@
 package io.capstan.cli.help;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.Terminal;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
@@ -9,6 +8,7 @@ import io.capstan.core.consistency.Suggestion;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.capstan.cli.job;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
@@ -12,6 +11,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
+import io.capstan.json.JsonObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.capstan.cli.job;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntry.Work;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.capstan.cli.job;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.catalog.ClusterSettings;
+import io.capstan.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ConsistencyOptions;
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
@@ -13,6 +12,7 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.CrdtUpdate;
 import io.capstan.core.crdt.CrdtValue;
+import io.capstan.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

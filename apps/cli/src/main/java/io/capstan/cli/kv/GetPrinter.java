@@ -1,7 +1,6 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Receipt;
@@ -9,6 +8,7 @@ import io.capstan.client.net.Response;
 import io.capstan.client.net.Siblings;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.json.JsonObject;
 import io.capstan.transfer.row.RowJson;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;

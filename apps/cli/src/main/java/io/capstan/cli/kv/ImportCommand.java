@@ -1,7 +1,6 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.LatencyHistogram;
 import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.ServerOptions;
@@ -10,6 +9,7 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
+import io.capstan.json.JsonObject;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.transfer.load.AckedKeys;
 import io.capstan.transfer.load.ImportCounts;

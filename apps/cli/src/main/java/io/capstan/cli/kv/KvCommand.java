@@ -2,7 +2,6 @@ package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ConsistencyOptions;
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
@@ -12,6 +11,7 @@ import io.capstan.client.net.Siblings;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.TableWithReceipts;
 import io.capstan.core.Bytes;
+import io.capstan.json.JsonObject;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

@@ -1,7 +1,7 @@
 package io.capstan.cli.kv;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.client.net.Receipt;
+import io.capstan.json.JsonObject;
 import java.time.Duration;
 
 /// A receipt as a JSON object. What the receipt does not know is `null`. The field `scope` says

@@ -1,13 +1,13 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Receipt;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.json.JsonObject;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ConsistencyOptions;
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
@@ -13,6 +12,7 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
+import io.capstan.json.JsonObject;
 import io.capstan.transfer.row.RowJson;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.capstan.cli.node;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.status.LocalityColumn;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeState;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 package io.capstan.cli.overload;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.RateLimit;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;

@@ -1,11 +1,11 @@
 package io.capstan.cli.saga;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.client.saga.SagaDefinition;
 import io.capstan.client.saga.SagaEvent;
 import io.capstan.client.saga.SagaStatus;
 import io.capstan.client.saga.SagaStep;
 import io.capstan.client.saga.StepStatus;
+import io.capstan.json.JsonObject;
 
 /// Sagas as `--json` prints them.
 final class SagaJson {

@@ -1,13 +1,13 @@
 package io.capstan.cli.security;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;

@@ -1,6 +1,5 @@
 package io.capstan.cli.shard;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
@@ -13,6 +12,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.capstan.cli.shard;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.client.ReplicaComparator;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ReplicaComparison;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.capstan.cli.shard;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
@@ -9,6 +8,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.statistics.ShardStatistics;
+import io.capstan.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.capstan.cli.shard;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.core.statistics.Load;
 import io.capstan.core.statistics.ShardStatistics;
+import io.capstan.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

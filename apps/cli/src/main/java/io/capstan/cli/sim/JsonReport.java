@@ -1,6 +1,6 @@
 package io.capstan.cli.sim;
 
-import io.capstan.cli.common.JsonObject;
+import io.capstan.json.JsonObject;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultCounts;
 import io.capstan.sim.fault.FaultKind;

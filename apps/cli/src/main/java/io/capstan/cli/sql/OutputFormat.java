@@ -1,7 +1,7 @@
 package io.capstan.cli.sql;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.sql.ResultTable.Column;
+import io.capstan.json.JsonObject;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,6 +1,5 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
@@ -12,6 +11,7 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterProblems;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.FaultTolerance;

@@ -1,7 +1,7 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
+import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeReport;
 import io.capstan.server.health.NodeReport.PeerReport;

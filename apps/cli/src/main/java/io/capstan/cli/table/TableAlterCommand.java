@@ -1,7 +1,6 @@
 package io.capstan.cli.table;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
@@ -23,6 +22,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.json.JsonObject;
 import io.capstan.node.Protocols;
 import io.capstan.node.control.TableCreation;
 import io.capstan.node.control.copy.CopyableTables;

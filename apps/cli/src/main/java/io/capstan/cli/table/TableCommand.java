@@ -3,7 +3,6 @@ package io.capstan.cli.table;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
@@ -30,6 +29,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.json.JsonObject;
 import io.capstan.node.Protocols;
 import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.capstan.cli.trace;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
+import io.capstan.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

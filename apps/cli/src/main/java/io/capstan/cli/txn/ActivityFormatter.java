@@ -1,12 +1,12 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.Transactions.ShardActivity;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.json.JsonObject;
 import io.capstan.transfer.row.RowJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,8 +1,8 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.common.JsonObject;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.json.JsonObject;
 import io.capstan.transfer.row.RowJson;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;

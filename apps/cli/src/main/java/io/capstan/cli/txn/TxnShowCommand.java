@@ -1,13 +1,13 @@
 package io.capstan.cli.txn;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Transactions;
 import io.capstan.client.net.Transactions.ShardActivity;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.json.JsonObject;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;

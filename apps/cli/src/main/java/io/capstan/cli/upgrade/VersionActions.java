@@ -1,10 +1,10 @@
 package io.capstan.cli.upgrade;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.status.StatusQuery;
+import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.VersionReport;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.capstan.server.gateway;
 
 import io.capstan.core.Bytes;
+import io.capstan.json.Json;
+import io.capstan.json.JsonText;
 import io.capstan.serving.http.GrpcCall;
 import io.capstan.serving.http.GrpcStatus;
 import io.capstan.serving.http.Header;
 import io.capstan.serving.http.HttpExchange;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.library.JsonText;
 import io.capstan.serving.session.ClientConnection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.library.JsonText;
+import io.capstan.json.Json;
+import io.capstan.json.JsonText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

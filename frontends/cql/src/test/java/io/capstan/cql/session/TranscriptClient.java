@@ -8,7 +8,7 @@ import io.capstan.cql.binary.BodyReader;
 import io.capstan.cql.binary.BodyWriter;
 import io.capstan.cql.error.CqlException;
 import io.capstan.cql.protocol.Frame;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.capstan.dynamo.api;
 import io.capstan.client.Promise;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.List;
 
 /// The operations that describe the service, and features of a table that are always off.

@@ -7,7 +7,7 @@ import io.capstan.dynamo.request.Shape;
 import io.capstan.dynamo.request.TableShapes;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,7 @@ import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

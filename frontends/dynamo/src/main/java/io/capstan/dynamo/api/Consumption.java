@@ -5,7 +5,7 @@ import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.Table;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

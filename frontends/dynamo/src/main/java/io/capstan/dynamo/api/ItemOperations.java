@@ -17,7 +17,7 @@ import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 
 /// `GetItem`, `PutItem`, `UpdateItem` and `DeleteItem`.
 final class ItemOperations {

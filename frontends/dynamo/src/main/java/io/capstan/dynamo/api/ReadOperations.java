@@ -13,7 +13,7 @@ import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

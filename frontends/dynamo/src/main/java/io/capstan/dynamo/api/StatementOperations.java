@@ -20,7 +20,7 @@ import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -9,7 +9,7 @@ import io.capstan.dynamo.table.RowKeys;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.table.WriteRules;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;

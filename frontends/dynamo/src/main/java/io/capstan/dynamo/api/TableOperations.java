@@ -12,7 +12,7 @@ import io.capstan.dynamo.table.TableDefinition.State;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

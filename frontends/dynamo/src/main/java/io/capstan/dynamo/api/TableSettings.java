@@ -4,7 +4,7 @@ import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ApiException;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;

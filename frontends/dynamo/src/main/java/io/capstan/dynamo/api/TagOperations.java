@@ -6,7 +6,7 @@ import io.capstan.dynamo.request.Input;
 import io.capstan.dynamo.store.PolicyTags;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.value.ApiException;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package io.capstan.dynamo.request;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.Value;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

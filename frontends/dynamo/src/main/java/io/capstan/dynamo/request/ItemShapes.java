@@ -15,7 +15,7 @@ import static io.capstan.dynamo.request.Shape.text;
 
 import io.capstan.dynamo.request.Shape.Member;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 
 /// The shapes of the requests that read and write items. Attribute values are checked when they are
 /// read.

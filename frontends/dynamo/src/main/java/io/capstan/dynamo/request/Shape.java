@@ -2,8 +2,8 @@ package io.capstan.dynamo.request;
 
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ValueJson;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.library.JsonText;
+import io.capstan.json.Json;
+import io.capstan.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -9,7 +9,7 @@ import io.capstan.dynamo.table.SecondaryIndex;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.Item;
 import io.capstan.dynamo.value.ValueCodec;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.SortedMap;

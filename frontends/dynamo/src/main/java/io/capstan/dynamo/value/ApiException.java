@@ -1,6 +1,6 @@
 package io.capstan.dynamo.value;
 
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 
 /// An error that the client is to see. Unless its type is [ErrorType#INTERNAL], the write that it
 /// answers had no effect.

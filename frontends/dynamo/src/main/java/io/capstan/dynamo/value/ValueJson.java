@@ -1,7 +1,7 @@
 package io.capstan.dynamo.value;
 
 import io.capstan.core.Bytes;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import io.capstan.etcd.keyspace.Selection;
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.ProtoJson;
 import io.capstan.etcd.message.ProtobufWriter;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.library.JsonText;
+import io.capstan.json.Json;
+import io.capstan.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 

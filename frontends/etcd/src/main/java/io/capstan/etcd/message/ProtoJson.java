@@ -3,7 +3,7 @@ package io.capstan.etcd.message;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.etcd.message.Schema.Slot;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.Base64;
 import java.util.List;
 

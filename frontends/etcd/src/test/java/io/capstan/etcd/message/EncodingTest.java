@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.serving.json.library.JsonText;
+import io.capstan.json.JsonText;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;

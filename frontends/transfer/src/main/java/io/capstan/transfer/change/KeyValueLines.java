@@ -5,7 +5,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.feed.FeedBatch;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.Row;
-import io.capstan.transfer.row.JsonOutput;
+import io.capstan.json.JsonOutput;
 import io.capstan.transfer.row.RowJson;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.capstan.transfer.read;
 
 import io.capstan.core.Bytes;
-import io.capstan.transfer.row.JsonOutput;
+import io.capstan.json.JsonOutput;
 import io.capstan.transfer.row.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.capstan.transfer.row;
 
 import io.capstan.core.Bytes;
+import io.capstan.json.JsonOutput;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.capstan.transfer.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.transfer.row.JsonOutput;
+import io.capstan.json.JsonOutput;
 import io.capstan.transfer.row.QuoteCheck;
 import io.capstan.transfer.row.RowFormat;
 import io.capstan.transfer.row.RowJson;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.json.JsonOutput;
 import io.capstan.transfer.TestOptions;
-import io.capstan.transfer.row.JsonOutput;
 import io.capstan.transfer.row.KeyValue;
 import io.capstan.transfer.row.RowJson;
 import java.io.ByteArrayInputStream;

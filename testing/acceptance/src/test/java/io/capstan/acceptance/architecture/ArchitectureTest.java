@@ -21,6 +21,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.capstan.core.planted.PlantedViolations;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.StringWriter;
+import java.io.Writer;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,6 +61,7 @@ class ArchitectureTest {
                             "io.capstan.client..",
                             "io.capstan.sql..",
                             "io.capstan.postgres..",
+                            "io.capstan.json..",
                             "io.capstan.serving..",
                             "io.capstan.dynamo..",
                             "io.capstan.cql..",
@@ -70,10 +75,7 @@ class ArchitectureTest {
                             not(
                                     resideInAnyPackage(
                                             "io.capstan.client.net..",
-                                            "io.capstan.sql.search.library..",
                                             "io.capstan.checker.io..",
-                                            "io.capstan.serving.json.library..",
-                                            "io.capstan.sql.type.icu..",
                                             "io.capstan.sim.run..",
                                             "io.capstan.verify.live..",
                                             "io.capstan.verify.tour..",
@@ -241,6 +243,14 @@ class ArchitectureTest {
                 .contains("io.capstan.cli.common.ExitCode");
     }
 
+    /// Their results depend only on their input.
+    private static final DescribedPredicate<JavaClass> DETERMINISTIC_LIBRARIES =
+            resideInAnyPackage(
+                    "tools.jackson.core..",
+                    "com.ibm.icu..",
+                    "org.apache.lucene.analysis..",
+                    "org.tartarus.snowball..");
+
     private static final DescribedPredicate<JavaClass> ALLOWED_TYPES =
             resideInAnyPackage(
                             "io.capstan..",
@@ -256,9 +266,16 @@ class ArchitectureTest {
                             "javax.crypto..")
                     .and(not(resideInAnyPackage("java.util.concurrent..", "java.util.logging..")))
                     .and(not(PurityRules.environmentTypes()))
-                    .or(belongToAnyOf(Normalizer.class))
+                    .or(
+                            belongToAnyOf(
+                                    Normalizer.class,
+                                    StringWriter.class,
+                                    Writer.class,
+                                    ByteArrayOutputStream.class,
+                                    OutputStream.class))
+                    .or(DETERMINISTIC_LIBRARIES)
                     .or(PurityRules.primitivesAndArrays())
-                    .as("the JDK's plain data types and Capstan");
+                    .as("the JDK's plain data types, deterministic libraries and Capstan");
 
     private static ArchRule importRule(String module, Collection<String> mayImport) {
         var allowed = new ArrayList<>(mayImport);

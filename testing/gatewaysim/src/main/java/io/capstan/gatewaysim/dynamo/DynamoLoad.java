@@ -5,7 +5,7 @@ import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.dynamo.table.Slots;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TableSpec;

@@ -1,6 +1,6 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.capstan.gatewaysim.dynamo;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
+import io.capstan.json.Json;
 import io.capstan.recording.operation.ClientOperation;
-import io.capstan.serving.json.Json;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.program.ListHistory;
 import io.capstan.sim.simulation.ExternalWorkload;

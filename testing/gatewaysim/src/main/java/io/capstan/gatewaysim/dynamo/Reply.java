@@ -1,8 +1,8 @@
 package io.capstan.gatewaysim.dynamo;
 
+import io.capstan.json.Json;
+import io.capstan.json.JsonText;
 import io.capstan.recording.operation.ClientOperation;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.library.JsonText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

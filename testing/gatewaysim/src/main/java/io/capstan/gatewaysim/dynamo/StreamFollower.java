@@ -1,6 +1,6 @@
 package io.capstan.gatewaysim.dynamo;
 
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;
 import java.math.BigInteger;

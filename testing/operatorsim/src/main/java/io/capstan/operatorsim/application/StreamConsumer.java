@@ -1,7 +1,7 @@
 package io.capstan.operatorsim.application;
 
 import io.capstan.gatewaysim.dynamo.Reply;
-import io.capstan.serving.json.Json;
+import io.capstan.json.Json;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

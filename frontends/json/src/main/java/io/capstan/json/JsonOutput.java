@@ -1,4 +1,4 @@
-package io.capstan.transfer.row;
+package io.capstan.json;
 
 import java.io.OutputStream;
 import java.io.StringWriter;

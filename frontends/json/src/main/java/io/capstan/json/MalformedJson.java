@@ -1,4 +1,4 @@
-package io.capstan.serving.json;
+package io.capstan.json;
 
 /// A text is no JSON, or is nested too deeply.
 public final class MalformedJson extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.capstan.cli.common;
+package io.capstan.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

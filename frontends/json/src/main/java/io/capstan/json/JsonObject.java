@@ -1,6 +1,5 @@
-package io.capstan.cli.common;
+package io.capstan.json;
 
-import io.capstan.transfer.row.JsonOutput;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,8 +1,6 @@
-package io.capstan.serving.json.library;
+package io.capstan.json;
 
 import io.capstan.core.Bytes;
-import io.capstan.serving.json.Json;
-import io.capstan.serving.json.MalformedJson;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;

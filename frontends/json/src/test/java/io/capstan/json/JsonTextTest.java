@@ -1,9 +1,8 @@
-package io.capstan.serving.json.library;
+package io.capstan.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.serving.json.MalformedJson;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

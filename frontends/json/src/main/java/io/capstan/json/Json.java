@@ -1,4 +1,4 @@
-package io.capstan.serving.json;
+package io.capstan.json;
 
 import java.util.LinkedHashMap;
 import java.util.List;
