@@ -4,7 +4,7 @@ import io.capstan.core.overload.QueueDelay;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.RetryAfter;
+import io.capstan.core.request.Refusal;
 import java.util.Optional;
 
 /// Sheds from the requests that wait for room in the [InFlightWindow], by the rule of a node's
@@ -12,7 +12,7 @@ import java.util.Optional;
 /// requests waited, each would be sent just before its deadline, and none would succeed.
 final class Backlog {
     static final Outcome.Refused REFUSAL =
-            RetryAfter.addTo(
+            Refusal.withRetryAfter(
                     new Outcome.Refused(
                             ErrorCode.OVERLOADED,
                             "this session gets more requests than the cluster answers; submit fewer"),

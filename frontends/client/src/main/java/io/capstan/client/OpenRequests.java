@@ -1,6 +1,5 @@
 package io.capstan.client;
 
-import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.id.ClientId;
@@ -10,6 +9,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,7 +173,8 @@ final class OpenRequests {
             boolean current,
             Outcome.Refused refused,
             long now) {
-        if (TableCopy.saysReplaced(refused) && replaced.add(pending, refused)) {
+        if (Refusal.of(refused).reason() == Refusal.Reason.TABLE_REPLACED
+                && replaced.add(pending, refused)) {
             pending.lastRefusal = Optional.of(refused);
             window.remove(pending);
             pending.moveTo(pending.request.table());

@@ -7,8 +7,8 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
-import io.capstan.core.request.RetryAfter;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.RequestMarks;
 import java.time.Duration;
@@ -220,7 +220,9 @@ final class PendingRequests {
 
     /// A contact that may lie must not keep a request from the others in this way.
     private Optional<Duration> retryAfter(PendingRequest pending, Outcome.Refused refused) {
-        return isUnlimited || attested.covers(pending) ? Optional.empty() : RetryAfter.of(refused);
+        return isUnlimited || attested.covers(pending)
+                ? Optional.empty()
+                : Refusal.of(refused).retryAfter();
     }
 
     /// Whether the refusal is that of a direct attempt, and so not the last word: its node may be

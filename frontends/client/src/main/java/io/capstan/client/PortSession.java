@@ -8,9 +8,9 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
-import io.capstan.core.request.RetryAfter;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.List;
@@ -129,7 +129,7 @@ public final class PortSession implements SessionCore {
 
     private void refused(PendingRequest pending, Outcome.Refused refused, long now) {
         pending.failedCleanly();
-        Optional<Duration> wait = RetryAfter.of(refused);
+        Optional<Duration> wait = Refusal.of(refused).retryAfter();
         if (wait.isPresent()) open.shed(pending, contact, refused, wait.get(), now);
         else if (!open.settles(pending, contact, true, refused, now)) open.pause(pending, now);
     }

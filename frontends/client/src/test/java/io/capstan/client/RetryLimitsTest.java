@@ -7,7 +7,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.RetryAfter;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class RetryLimitsTest {
 
     private static final Outcome.Refused BUSY =
-            RetryAfter.addTo(new Outcome.Refused(ErrorCode.OVERLOADED, "busy"), 200);
+            Refusal.withRetryAfter(new Outcome.Refused(ErrorCode.OVERLOADED, "busy"), 200);
 
     private final FakeNode node = FakeNode.withThree();
 

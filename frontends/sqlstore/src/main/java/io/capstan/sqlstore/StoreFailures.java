@@ -1,11 +1,10 @@
 package io.capstan.sqlstore;
 
 import io.capstan.client.net.CapstanException;
-import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvException.Kind;
-import java.util.Optional;
 
 /// Sorts the cluster's refusals by what a SQL client should do about them. The message keeps the
 /// cluster's own code. Only an unknown outcome becomes an unknown commit, and always does.
@@ -13,25 +12,23 @@ public final class StoreFailures {
     private StoreFailures() {}
 
     public static KvException translate(CapstanException failure) {
-        if (failure.is(TransactionFailure.STALE_SNAPSHOT))
-            return new KvException(
-                    Kind.STALE_SNAPSHOT, TransactionFailure.STALE_SNAPSHOT.message());
-        if (isSnapshotTooOld(failure))
-            return new KvException(
-                    Kind.SNAPSHOT_TOO_OLD,
-                    "snapshot too old: the versions of rows that it reads are gone");
-        return new KvException(
-                failure.code().map(StoreFailures::kind).orElse(Kind.UNKNOWN_COMMIT),
+        String message =
                 String.valueOf(failure.getMessage())
                         .replace(
                                 "read with consistency=eventual",
-                                "read after SET capstan.consistency = 'eventual'"));
-    }
-
-    /// The code also stands for levels that a table lacks, and old clients know no other.
-    private static boolean isSnapshotTooOld(CapstanException failure) {
-        return failure.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))
-                && String.valueOf(failure.getMessage()).contains("no longer has the versions");
+                                "read after SET capstan.consistency = 'eventual'");
+        Refusal refusal = failure.refusal().orElse(null);
+        if (refusal == null) return new KvException(Kind.UNKNOWN_COMMIT, message);
+        return switch (refusal.reason()) {
+            case STALE_SNAPSHOT -> new KvException(Kind.STALE_SNAPSHOT, message);
+            case VERSIONS_GONE ->
+                    new KvException(
+                            Kind.SNAPSHOT_TOO_OLD,
+                            "snapshot too old: the versions of rows that it reads are gone from shard "
+                                    + refusal.subject());
+            case TABLE_REPLACED, NONE ->
+                    new KvException(kind(refusal.code()), message, refusal.retryAfter());
+        };
     }
 
     private static Kind kind(ErrorCode code) {

@@ -37,9 +37,6 @@ public record TableCopy(
     /// The kind of the job that makes a copy.
     public static final String JOB_KIND = "copy";
 
-    /// Released clients know no other code for this than that of a dropped table.
-    private static final String REPLACED = " was replaced by a copy with another policy";
-
     /// The catalog stores the position of a stage in this list.
     public enum Stage {
         /// The source serves, and the target follows it.
@@ -83,18 +80,13 @@ public record TableCopy(
                 + job;
     }
 
-    /// The answer to every request for the source after the switch.
+    /// The answer to every request for the source after the switch. Clients read its words.
     public Outcome.Refused replacedRefusal() {
         return new Outcome.Refused(
                 ErrorCode.UNKNOWN_TABLE,
-                "table '" + source.name() + "'" + REPLACED + "; open it again by its name");
-    }
-
-    /// Whether the outcome is a [#replacedRefusal].
-    public static boolean saysReplaced(Outcome outcome) {
-        return outcome instanceof Outcome.Refused refused
-                && refused.code() == ErrorCode.UNKNOWN_TABLE
-                && refused.message().contains(REPLACED);
+                "table '"
+                        + source.name()
+                        + "' was replaced by a copy with another policy; open it again by its name");
     }
 
     public Mutation put() {

@@ -131,8 +131,9 @@ public record Guarantees(
                             + asked
                             + " is not at least that; use "
                             + policy.floor().get()
-                            + " or "
-                            + levels.getFirst()
+                            + (policy.floor().get().equals(levels.getFirst())
+                                    ? ""
+                                    : " or " + levels.getFirst())
                             + ", or lower consistency_floor");
         return new LevelCheck.Allowed();
     }

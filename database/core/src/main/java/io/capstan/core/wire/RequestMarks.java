@@ -5,7 +5,7 @@ import io.capstan.core.id.ReplicaId;
 /// What a client says about one attempt of a request, beside the request itself. The marks are bits
 /// in [Envelope#to], where older clients send 0 and which older nodes ignore.
 ///
-/// - `readsRetryAfter`: it understands [io.capstan.core.request.RetryAfter] and the error codes of
+/// - `readsRetryAfter`: it understands [io.capstan.core.request.Refusal] and the error codes of
 ///   overload.
 /// - `isBackground`: nobody waits for the answer, so the request may yield to others.
 /// - `isRetry`: an earlier attempt was refused or has timed out.

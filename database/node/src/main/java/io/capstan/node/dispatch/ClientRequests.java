@@ -5,9 +5,9 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
-import io.capstan.core.request.RetryAfter;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.RequestMarks;
@@ -141,7 +141,7 @@ public final class ClientRequests {
         reply(
                 request,
                 entering.marks().readsRetryAfter()
-                        ? RetryAfter.addTo(why, retryAfterMillis)
+                        ? Refusal.withRetryAfter(why, retryAfterMillis)
                         : new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
     }
 

@@ -4,9 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
-import io.capstan.core.request.RetryAfter;
 import io.capstan.kernel.time.CurrentTime;
 
 /// Limits the outputs of programs' queries that wait for the end of one turn. A thousand short
@@ -33,7 +33,7 @@ final class QueryOutputs {
         turnNanos = turn.monotonicNanos();
         bytes += output.length();
         if (bytes <= MAX_TURN_BYTES) return answer;
-        return RetryAfter.addTo(
+        return Refusal.withRetryAfter(
                 new Outcome.Refused(
                         ErrorCode.OVERLOADED,
                         "too many long answers wait at the node of shard " + done.shard()),

@@ -7,8 +7,8 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
 import io.capstan.core.request.ProgramCall;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
-import io.capstan.core.request.RetryAfter;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.node.catalog.Catalog;
@@ -45,7 +45,7 @@ record AdmissionEffects(
                     .replicaAnswered(
                             request.origin(),
                             request.id(),
-                            RetryAfter.addTo(refusals.count(cause), retryAfterNanos / MILLI));
+                            Refusal.withRetryAfter(refusals.count(cause), retryAfterNanos / MILLI));
         else requests.ofClients().shed(work, refusals.count(cause), retryAfterNanos / MILLI);
     }
 

@@ -3,9 +3,8 @@ package io.capstan.client.net;
 import io.capstan.core.Internal;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.RetryAfter;
+import io.capstan.core.request.Refusal;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 
 /// A request that did not succeed. `isUnknown`: it may or may not have taken effect; else it
@@ -46,17 +45,17 @@ public final class CapstanException extends RuntimeException {
 
     /// How long to wait before sending the request again, if a node has refused it for overload.
     public Optional<Duration> retryAfter() {
-        return code.flatMap(
-                known -> RetryAfter.of(new Outcome.Refused(known, String.valueOf(getMessage()))));
+        return refusal().flatMap(Refusal::retryAfter);
     }
 
     public boolean isUnknown() {
         return code.isEmpty();
     }
 
-    /// Whether it reports exactly this refusal.
+    /// Empty if the outcome is unknown.
     @Internal
-    public boolean is(Outcome.Refused refusal) {
-        return Objects.equals(getMessage(), of(refusal).getMessage());
+    public Optional<Refusal> refusal() {
+        return code.map(
+                known -> Refusal.of(new Outcome.Refused(known, String.valueOf(getMessage()))));
     }
 }

@@ -7,7 +7,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.RetryAfter;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
@@ -161,7 +161,7 @@ final class CommitSender {
         if (!isLocked && (aborted.code().retry() != ErrorCode.Retry.SAFE || now >= giveUpNanos))
             throw new TransactionFailure(aborted.asRefusal());
         // Overload is for the program to wait out: the session's budget does not cover attempts.
-        if (RetryAfter.of(aborted.asRefusal()).isPresent())
+        if (Refusal.of(aborted.asRefusal()).retryAfter().isPresent())
             throw new TransactionFailure(aborted.asRefusal());
         requests.startNextAttempt();
         shards.clear();

@@ -60,7 +60,7 @@ public record ItemWrite(Kind kind, Item item, Update update, ItemCondition condi
             rules.key().keyOf(item);
             if (item.itemSize() > Item.MAX_BYTES)
                 throw ApiException.validation("Item size has exceeded the maximum allowed size");
-            checkIndexKeys(rules, item, Item.EMPTY);
+            checkIndexKeys(rules, item);
         } else {
             rules.key().checked(item);
             checkUpdate(rules);
@@ -87,26 +87,12 @@ public record ItemWrite(Kind kind, Item item, Update update, ItemCondition condi
                     && action.operand() instanceof Operand.Constant(Value value))
                 assigned.put(name, value);
         }
-        checkIndexKeys(rules, new Item(assigned), Item.EMPTY);
+        checkIndexKeys(rules, new Item(assigned));
     }
 
-    private void checkIndexKeys(WriteRules rules, Item written, Item kept) {
+    private void checkIndexKeys(WriteRules rules, Item written) {
         for (SecondaryIndex index : rules.indexes())
-            index.check(written, kept, kind == Kind.UPDATE);
-    }
-
-    /// DynamoDB has other words for a fault that only the stored item shows.
-    private void checkComputedIndexKeys(WriteRules rules, Item updated, Item old) {
-        try {
-            checkIndexKeys(rules, updated, old);
-        } catch (ApiException e) {
-            String attempt = "The update expression attempted to update the secondary index key ";
-            if (e.text().contains("Type mismatch for Index Key"))
-                throw ApiException.validation(attempt + "to unsupported type");
-            throw e.text().contains("Size limit exceeded for Index Key")
-                    ? ApiException.validation(attempt + "beyond allowed size limits")
-                    : e;
-        }
+            index.check(written, null, kind == Kind.UPDATE);
     }
 
     public boolean isAllowed(@Nullable Item old) {
@@ -119,12 +105,13 @@ public record ItemWrite(Kind kind, Item item, Update update, ItemCondition condi
             case CHECK -> old;
             case DELETE -> null;
             case PUT -> {
-                checkIndexKeys(rules, item, Item.EMPTY);
+                checkIndexKeys(rules, item);
                 yield item;
             }
             case UPDATE -> {
                 Item updated = update.apply(old == null ? item : old);
-                checkComputedIndexKeys(rules, updated, old == null ? Item.EMPTY : old);
+                for (SecondaryIndex index : rules.indexes())
+                    index.check(updated, old == null ? Item.EMPTY : old, kind == Kind.UPDATE);
                 yield old == null && update.onlyRemoves() ? null : updated;
             }
         };

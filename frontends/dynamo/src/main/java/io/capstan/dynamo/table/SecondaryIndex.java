@@ -9,6 +9,7 @@ import io.capstan.dynamo.value.ValueCodec;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A local or global index. It has an entry for each item with a valid value for all attributes of
 /// its key.
@@ -51,12 +52,16 @@ public record SecondaryIndex(
         return projection == ProjectionType.ALL ? item : item.only(projectedNames(tableKey));
     }
 
-    /// Refuses a write that gives an attribute of the key an invalid value. Values in `kept` are
-    /// older than the index, and may stay.
-    public void check(Item item, Item kept, boolean isUpdate) {
+    /// Refuses a write that gives an attribute of the key an invalid value. `old` is the stored
+    /// item from which an update has computed `item`. Its values are older than the index, and may
+    /// stay. DynamoDB has other words for a fault that only it shows.
+    public void check(Item item, @Nullable Item old, boolean isUpdate) {
+        String attempt = "The update expression attempted to update the secondary index key ";
         for (KeySchema.Attribute attribute : key.attributes()) {
             Value value = item.get(attribute.name());
-            if (value == null || value.equals(kept.get(attribute.name()))) continue;
+            if (value == null || (old != null && value.equals(old.get(attribute.name())))) continue;
+            if (value.type() != attribute.type() && old != null)
+                throw ApiException.validation(attempt + "to unsupported type");
             if (value.type() != attribute.type())
                 throw ApiException.invalidParameter(
                         "Type mismatch for Index Key "
@@ -71,6 +76,8 @@ public record SecondaryIndex(
             boolean isOfPartition = key.partition().contains(attribute);
             int size = KeySchema.size(isOfPartition ? key.partition() : key.sort(), item);
             int limit = isOfPartition ? KeySchema.MAX_PARTITION_BYTES : KeySchema.MAX_SORT_BYTES;
+            if (size > limit && old != null)
+                throw ApiException.validation(attempt + "beyond allowed size limits");
             if (size > limit)
                 throw ApiException.invalidParameter(
                         "Size limit exceeded for Index Key "

@@ -1,7 +1,9 @@
 package io.capstan.sql.store;
 
 import io.capstan.sql.error.SqlState;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /// A failure of the store. The message is written for the user.
 public final class KvException extends RuntimeException {
@@ -14,7 +16,7 @@ public final class KvException extends RuntimeException {
         TOO_LARGE(SqlState.PROGRAM_LIMIT_EXCEEDED),
         CANCELLED(SqlState.QUERY_CANCELED),
         UNAVAILABLE(SqlState.CANNOT_CONNECT_NOW),
-        /// The node sheds load. The message says when to retry.
+        /// The node sheds load.
         OVERLOADED(SqlState.INSUFFICIENT_RESOURCES),
         /// The same because of a rate limit.
         RATE_LIMITED(SqlState.CONFIGURATION_LIMIT_EXCEEDED),
@@ -38,10 +40,20 @@ public final class KvException extends RuntimeException {
     }
 
     private final Kind kind;
+    private final transient Optional<Duration> retryAfter;
 
     public KvException(Kind kind, String message) {
+        this(kind, message, Optional.empty());
+    }
+
+    public KvException(Kind kind, String message, Optional<Duration> retryAfter) {
         super(message, null, false, false);
         this.kind = kind;
+        this.retryAfter = retryAfter;
+    }
+
+    public Optional<Duration> retryAfter() {
+        return retryAfter;
     }
 
     public Kind kind() {

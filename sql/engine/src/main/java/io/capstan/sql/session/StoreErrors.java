@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.request.RetryAfter;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -29,7 +28,8 @@ final class StoreErrors {
                                 StoredTableNames.replaceIn(
                                         store.getMessage(),
                                         database.name(),
-                                        database.cachedCatalog()))
+                                        database.cachedCatalog()),
+                                store.retryAfter())
                         : failure);
     }
 
@@ -51,7 +51,7 @@ final class StoreErrors {
         if (store.isOverload())
             return error.withHint(
                     "The statement had no effect. Run the transaction again "
-                            + RetryAfter.in(store.getMessage())
+                            + store.retryAfter()
                                     .map(wait -> "in " + wait.toMillis() + " ms or later.")
                                     .orElse("later."));
         return store.isConflict() ? error.withHint("Run the transaction again.") : error;

@@ -3,8 +3,8 @@ package io.capstan.replication.quorum.read;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
-import io.capstan.core.request.RetryAfter;
 import io.capstan.replication.quorum.state.QuorumMark;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.Optional;
@@ -68,7 +68,7 @@ final class ReadRefusals {
     }
 
     Outcome.Refused tooManyLongReads() {
-        return RetryAfter.addTo(
+        return Refusal.withRetryAfter(
                 new Outcome.Refused(
                         ErrorCode.OVERLOADED,
                         "too many long reads wait at " + state.node + " for other replicas"),
