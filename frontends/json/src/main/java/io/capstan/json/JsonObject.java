@@ -7,10 +7,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/// One line of a command's JSON output: fields in the order in which they were put, without blanks.
+/// An object to print, made of plain Java values: fields in the order in which they were put.
 ///
 /// It uses Jackson's generator and not its mapper, whose start would delay every short command.
 public final class JsonObject {
@@ -27,7 +29,12 @@ public final class JsonObject {
     /// `value`: null, a Boolean, a number, a [Raw], another object, or an `Optional`, a collection
     /// or a map of these. Anything else is printed as the string that `toString` returns.
     public JsonObject put(String name, @Nullable Object value) {
-        return putFields(out -> write(value, out.writeName(name)));
+        return putFields(out -> write(value, Object::toString, out.writeName(name)));
+    }
+
+    /// Adds an array with one value for each item.
+    public <T> JsonObject putEach(String name, Collection<T> items, Function<T, ?> value) {
+        return put(name, items.stream().map(value).toList());
     }
 
     public JsonObject putAll(Map<?, ?> values) {
@@ -48,20 +55,26 @@ public final class JsonObject {
 
     /// The JSON of any value that [#put] takes.
     public static String print(@Nullable Object value) {
-        return JsonOutput.text(out -> write(value, out));
+        return JsonOutput.ROWS.print(value);
     }
 
-    private static void write(@Nullable Object value, JsonGenerator out) {
+    static void write(@Nullable Object value, UnaryOperator<Object> convert, JsonGenerator out) {
         switch (value) {
             case null -> out.writeNull();
+            case String text -> out.writeString(text);
             case Boolean flag -> out.writeBoolean(flag);
             case Number number -> out.writeNumber(number.toString());
             case Raw raw -> out.writeRawValue(raw.json());
-            case Optional<?> optional -> write(optional.orElse(null), out);
-            case Map<?, ?> values -> write(new JsonObject().putAll(values), out);
+            case Optional<?> optional -> write(optional.orElse(null), convert, out);
+            case Map<?, ?> values -> {
+                out.writeStartObject();
+                values.forEach(
+                        (name, item) -> write(item, convert, out.writeName(String.valueOf(name))));
+                out.writeEndObject();
+            }
             case Collection<?> items -> {
                 out.writeStartArray();
-                for (Object item : items) write(item, out);
+                for (Object item : items) write(item, convert, out);
                 out.writeEndArray();
             }
             case JsonObject object -> {
@@ -69,7 +82,7 @@ public final class JsonObject {
                 object.fields.forEach(field -> field.accept(out));
                 out.writeEndObject();
             }
-            default -> out.writeString(value.toString());
+            default -> write(convert.apply(value), convert, out);
         }
     }
 }

@@ -1,4 +1,5 @@
-/// JSON values as a tree. [io.capstan.json.JsonText] parses and prints them.
+/// Reads and writes JSON with Jackson. `JsonText` converts between text and the tree `Json`;
+/// `JsonOutput` prints plain Java values.
 @NullMarked
 package io.capstan.json;
 

@@ -1,13 +1,14 @@
 package io.capstan.cli.balance;
 
-import static io.capstan.server.health.NodeReport.number;
-import static io.capstan.server.health.NodeReport.objects;
-import static io.capstan.server.health.NodeReport.text;
+import static io.capstan.json.JsonFields.number;
+import static io.capstan.json.JsonFields.objects;
+import static io.capstan.json.JsonFields.text;
+import static io.capstan.json.JsonFields.texts;
 
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.shard.Usage;
 import io.capstan.core.consistency.ByteSizes;
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +22,7 @@ final class BalanceText {
     private final List<String> lines = new ArrayList<>();
 
     BalanceText(String json) {
-        page = NodeReport.fields(json);
+        page = JsonFields.fields(json);
     }
 
     List<String> lines(boolean explain) {
@@ -88,7 +89,7 @@ final class BalanceText {
                             "Running jobs: %d; next steps: %d; left as it is: %d. capstan balance --explain says more.",
                             objects(page, "running").size(),
                             objects(page, "steps").size(),
-                            texts("notes").size()));
+                            texts(page, "notes").size()));
     }
 
     private void explanation() {
@@ -107,8 +108,8 @@ final class BalanceText {
                 objects(page, "steps").stream()
                         .map(step -> text(step, "action") + ": " + text(step, "reason"))
                         .toList());
-        section("Waiting", texts("waits"));
-        section("Left as it is", texts("notes"));
+        section("Waiting", texts(page, "waits"));
+        section("Left as it is", texts(page, "notes"));
         if (isSettled())
             lines.addAll(
                     List.of(
@@ -119,7 +120,7 @@ final class BalanceText {
     private boolean isSettled() {
         return objects(page, "running").isEmpty()
                 && objects(page, "steps").isEmpty()
-                && texts("notes").isEmpty()
+                && texts(page, "notes").isEmpty()
                 && objects(page, "nodes").stream()
                         .noneMatch(node -> text(node, "state").equals("starting"));
     }
@@ -128,12 +129,6 @@ final class BalanceText {
         if (items.isEmpty()) return;
         lines.addAll(List.of("", title + ":"));
         items.forEach(item -> lines.add("  " + item));
-    }
-
-    private List<String> texts(String name) {
-        return page.get(name) instanceof List<?> items
-                ? items.stream().map(String::valueOf).toList()
-                : List.of();
     }
 
     private static boolean isSet(Map<String, Object> fields, String name) {

@@ -11,9 +11,10 @@ import io.capstan.client.net.security.CredentialsException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.json.JsonFields;
+import io.capstan.json.MalformedJson;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.FaultTolerance;
-import io.capstan.server.health.NodeReport;
 import io.capstan.server.local.LocalPorts;
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 
 /// Sends HTTP requests to the admin ports of nodes. The catalog has each node's admin address.
 /// Without the catalog, this class assumes the default distance below the native port.
@@ -74,13 +74,13 @@ public final class AdminClient {
         /// The error's code, message and action; the HTTP status if the body is not JSON.
         public String errorText() {
             try {
-                Map<String, Object> fields = NodeReport.fields(body);
+                Map<String, Object> fields = JsonFields.fields(body);
                 return String.join(
                         " ",
-                        NodeReport.text(fields, "code"),
-                        NodeReport.text(fields, "message") + ".",
-                        NodeReport.text(fields, "action"));
-            } catch (JacksonException noJson) {
+                        JsonFields.text(fields, "code"),
+                        JsonFields.text(fields, "message") + ".",
+                        JsonFields.text(fields, "action"));
+            } catch (MalformedJson noJson) {
                 return "HTTP " + status;
             }
         }

@@ -5,6 +5,7 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.json.MalformedJson;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeReport;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import tools.jackson.core.JacksonException;
 
 /// Queries the status of every node: at the admin addresses that the catalog has, and then of
 /// further nodes that the first one to answer knows. Contacts come first.
@@ -132,7 +132,7 @@ public final class StatusQuery {
     private static Optional<NodeReport> report(String body) {
         try {
             return Optional.of(NodeReport.parse(body));
-        } catch (JacksonException e) {
+        } catch (MalformedJson e) {
             return Optional.empty();
         }
     }

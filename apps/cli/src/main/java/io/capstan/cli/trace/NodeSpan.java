@@ -1,6 +1,6 @@
 package io.capstan.cli.trace;
 
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,26 +24,26 @@ record NodeSpan(
         return startMicros + tookMicros;
     }
 
-    /// Throws [tools.jackson.core.JacksonException] if the text is not JSON.
+    /// Throws [io.capstan.json.MalformedJson] if the text is not JSON.
     static List<NodeSpan> parse(String json) {
-        Map<String, Object> top = NodeReport.fields(json);
-        String node = NodeReport.text(top, "node");
+        Map<String, Object> top = JsonFields.fields(json);
+        String node = JsonFields.text(top, "node");
         List<NodeSpan> spans = new ArrayList<>();
-        for (Map<String, Object> span : NodeReport.objects(top, "spans"))
+        for (Map<String, Object> span : JsonFields.objects(top, "spans"))
             spans.add(
                     new NodeSpan(
-                            NodeReport.text(span, "name").equals(CLIENT) ? CLIENT : node,
-                            NodeReport.text(span, "name"),
+                            JsonFields.text(span, "name").equals(CLIENT) ? CLIENT : node,
+                            JsonFields.text(span, "name"),
                             place(span),
-                            NodeReport.number(span, "start_us"),
-                            NodeReport.number(span, "took_us"),
-                            NodeReport.text(span, "ended").equals("true"),
-                            NodeReport.text(span, "detail")));
+                            JsonFields.number(span, "start_us"),
+                            JsonFields.number(span, "took_us"),
+                            JsonFields.text(span, "ended").equals("true"),
+                            JsonFields.text(span, "detail")));
         return spans;
     }
 
     private static String place(Map<String, Object> span) {
-        String shard = NodeReport.text(span, "shard");
-        return shard.isEmpty() ? "" : shard + "/" + NodeReport.text(span, "replica");
+        String shard = JsonFields.text(span, "shard");
+        return shard.isEmpty() ? "" : shard + "/" + JsonFields.text(span, "replica");
     }
 }

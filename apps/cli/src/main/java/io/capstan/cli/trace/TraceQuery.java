@@ -6,12 +6,12 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.json.MalformedJson;
 import io.capstan.server.health.ClusterReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 
 /// Collects the spans of one trace from every node of a cluster.
 public final class TraceQuery {
@@ -70,7 +70,7 @@ public final class TraceQuery {
         try {
             if (answer.get().isOk()) spans.addAll(NodeSpan.parse(answer.get().body()));
             return answer.get().isOk() || answer.get().status() == NOT_FOUND;
-        } catch (JacksonException e) {
+        } catch (MalformedJson e) {
             return false;
         }
     }

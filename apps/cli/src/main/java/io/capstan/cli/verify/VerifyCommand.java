@@ -17,7 +17,6 @@ import io.capstan.verify.live.LiveRunException;
 import io.capstan.verify.live.LiveScenario;
 import io.capstan.verify.live.LiveWorkload;
 import io.capstan.verify.live.NodeCommandLine;
-import io.capstan.verify.live.ScriptJson;
 import io.capstan.verify.live.TransactionLoad;
 import io.capstan.verify.live.VerifyRun;
 import io.capstan.verify.plan.RunSettings;
@@ -225,7 +224,7 @@ public final class VerifyCommand implements Callable<Integer> {
         if (history != null && workload instanceof TransactionLoad transactions)
             tell("history: capstan check " + transactions.checkOptions() + " " + history);
         if (report != null) {
-            Files.writeString(report, ReportPage.of(runRecord, facts, ScriptJson::of));
+            Files.writeString(report, ReportPage.of(runRecord, facts));
             terminal.err().println("report: " + report.toAbsolutePath());
         }
         RunSummary.of(runRecord).forEach(terminal.out()::println);

@@ -17,6 +17,8 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.json.JsonFields;
+import io.capstan.json.MalformedJson;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.health.NodeReport;
@@ -31,7 +33,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 /// Asks all nodes for their state. All viewers share the samples, and nothing is asked without one.
 /// It needs no majority: a node that does not answer is in the sample without a report.
@@ -130,18 +131,18 @@ public final class ClusterSampler {
                         .filter(faults -> faults.state() != RestartableNode.State.RUNNING)
                         .isPresent();
         Optional<Map<String, Object>> status =
-                halted ? Optional.empty() : get(entry, "/status", NodeReport::fields);
+                halted ? Optional.empty() : get(entry, "/status", JsonFields::fields);
         return new ClusterSample.Node(
                 entry,
                 status.map(NodeReport::of),
-                NodeReport.objects(status.orElse(Map.of()), "replicas"),
+                JsonFields.objects(status.orElse(Map.of()), "replicas"),
                 figures);
     }
 
     private <T> Optional<T> get(NodeEntry entry, String path, Function<String, T> parser) {
         try {
             return access.callAdmin(entry.adminAddress(), path, "").map(parser);
-        } catch (JacksonException | RequestRefusedException unreadable) {
+        } catch (MalformedJson | RequestRefusedException unreadable) {
             return Optional.empty();
         }
     }

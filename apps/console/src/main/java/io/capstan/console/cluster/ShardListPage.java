@@ -2,8 +2,8 @@ package io.capstan.console.cluster;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.json.JsonFields;
 import io.capstan.server.health.ClusterHealth;
-import io.capstan.server.health.NodeReport;
 import io.capstan.server.health.ShardHealth;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,7 +65,7 @@ public record ShardListPage(int total, int pageSize, List<Shard> shards) {
         List<Long> missing =
                 missingMutations(
                         statuses.stream()
-                                .map(status -> NodeReport.text(status.orElse(Map.of()), "detail"))
+                                .map(status -> JsonFields.text(status.orElse(Map.of()), "detail"))
                                 .toList());
         List<Replica> replicas = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
@@ -82,7 +82,7 @@ public record ShardListPage(int total, int pageSize, List<Shard> shards) {
 
     private static Optional<Map<String, Object>> status(ClusterSample.Node node, long shard) {
         return node.replicas().stream()
-                .filter(replica -> NodeReport.number(replica, "shard") == shard)
+                .filter(replica -> JsonFields.number(replica, "shard") == shard)
                 .findFirst();
     }
 

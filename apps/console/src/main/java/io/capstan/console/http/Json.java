@@ -1,24 +1,21 @@
 package io.capstan.console.http;
 
-import java.io.StringWriter;
+import io.capstan.json.JsonOutput;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /// Converts records to JSON objects with the same fields, and back. Enums are words in lower case,
@@ -40,42 +37,19 @@ public final class Json {
 
     /// The value as one line.
     public static String print(Object value) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            write(value, out);
+        return JsonOutput.STANDARD.print(value, Json::plain);
+    }
+
+    private static Object plain(Object value) {
+        if (value instanceof Enum<?>) return word(value);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        try {
+            for (RecordComponent field : COMPONENTS.get(value.getClass()))
+                fields.put(field.getName(), field.getAccessor().invoke(value));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot read a record", e);
         }
-        return text.toString();
-    }
-
-    private static void write(@Nullable Object value, JsonGenerator out)
-            throws ReflectiveOperationException {
-        switch (value) {
-            case null -> out.writeNull();
-            case String text -> out.writeString(text);
-            case Boolean flag -> out.writeBoolean(flag);
-            case Number number -> out.writeNumber(number.toString());
-            case Enum<?> constant -> out.writeString(word(constant));
-            case Optional<?> optional -> write(optional.orElse(null), out);
-            case Collection<?> items -> {
-                out.writeStartArray();
-                for (Object item : items) write(item, out);
-                out.writeEndArray();
-            }
-            case Map<?, ?> fields -> {
-                out.writeStartObject();
-                for (Map.Entry<?, ?> field : fields.entrySet())
-                    write(field.getValue(), out.writeName(String.valueOf(field.getKey())));
-                out.writeEndObject();
-            }
-            default -> {
-                out.writeStartObject();
-                for (RecordComponent field : COMPONENTS.get(value.getClass()))
-                    write(field.getAccessor().invoke(value), out.writeName(field.getName()));
-                out.writeEndObject();
-            }
-        }
+        return fields;
     }
 
     /// Reads a record of strings, longs, booleans, enums, lists, optionals and such records.

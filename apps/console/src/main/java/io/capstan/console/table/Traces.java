@@ -4,7 +4,7 @@ import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class Traces {
                                         node.entry().adminAddress(), "/traces/" + request.id(), ""))
                 .stream()
                 .flatMap(Optional::stream)
-                .map(NodeReport::fields)
+                .map(JsonFields::fields)
                 .toList();
     }
 }

@@ -1,15 +1,13 @@
 package io.capstan.server.admin;
 
 import io.capstan.core.request.ErrorCode;
-import java.io.StringWriter;
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// An HTTP response: status, content type and body. Every error is a JSON object with `code`,
 /// `message` and `action`; several reasons are listed in `reasons`.
@@ -34,7 +32,6 @@ public record AdminResponse(
     public static final int UNAVAILABLE = 503;
 
     private static final String JSON = "application/json";
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     public AdminResponse(int status, String type, String body) {
         this(status, type, body, Map.of(), Optional.empty());
@@ -64,19 +61,11 @@ public record AdminResponse(
     }
 
     static AdminResponse error(int status, ErrorCode code, String message, List<String> reasons) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            out.writeStartObject();
-            out.writeStringProperty("code", code.toString());
-            out.writeStringProperty("message", message);
-            out.writeStringProperty("action", code.advice());
-            if (!reasons.isEmpty()) {
-                out.writeArrayPropertyStart("reasons");
-                reasons.forEach(out::writeString);
-                out.writeEndArray();
-            }
-            out.writeEndObject();
-        }
-        return new AdminResponse(status, JSON, text + "\n");
+        JsonObject out = new JsonObject();
+        out.put("code", code.toString());
+        out.put("message", message);
+        out.put("action", code.advice());
+        if (!reasons.isEmpty()) out.put("reasons", reasons);
+        return new AdminResponse(status, JSON, JsonOutput.STANDARD.print(out) + "\n");
     }
 }

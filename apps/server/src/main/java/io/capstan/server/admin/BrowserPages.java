@@ -2,7 +2,7 @@ package io.capstan.server.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
 import io.capstan.server.security.Peer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -57,7 +57,7 @@ public final class BrowserPages {
                 query.header("Accept").orElse("").contains("text/html")
                         && ConsoleHandler.serves(query.path());
         if (!isShown || response.status() < AdminResponse.BAD_REQUEST) return response;
-        String message = NodeReport.text(NodeReport.fields(response.body()), "message");
+        String message = JsonFields.text(JsonFields.fields(response.body()), "message");
         boolean isLoggedIn = !query.caller().user().isEmpty();
         String page =
                 switch (response.status()) {

@@ -1,6 +1,7 @@
 package io.capstan.server.admin;
 
 import io.capstan.core.id.NodeId;
+import io.capstan.json.MalformedJson;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.health.NodeReport;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import tools.jackson.core.JacksonException;
 
 /// Fetches the status of the nodes that share a shard with this one, from their admin ports. A node
 /// that does not answer in time is left out.
@@ -56,7 +56,7 @@ final class PeerReports {
         if (answer.statusCode() != AdminResponse.OK) return Optional.empty();
         try {
             return Optional.of(NodeReport.parse(answer.body()));
-        } catch (JacksonException notJson) {
+        } catch (MalformedJson notJson) {
             return Optional.empty();
         }
     }

@@ -1,16 +1,16 @@
 package io.capstan.server.health;
 
+import static io.capstan.json.JsonFields.fields;
+import static io.capstan.json.JsonFields.number;
+import static io.capstan.json.JsonFields.objects;
+import static io.capstan.json.JsonFields.text;
+import static io.capstan.json.JsonFields.texts;
+
 import io.capstan.kernel.actor.ReplicaRole;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// The status that a node reports at `/status` ([StatusJson]).
 ///
@@ -62,8 +62,6 @@ public record NodeReport(
             List<PeerReport> peers) {
         this(id, name, cluster, stopped, disk, replicas, lost, peers, VersionsReport.FIRST);
     }
-
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     /// `voters`: the number of voters of the shard, as far as this replica knows; 0 if the replica
     /// is not initialized yet. `lags`: at a leader, how many committed entries each other node
@@ -147,12 +145,12 @@ public record NodeReport(
                                 other -> peers.stream().anyMatch(peer -> peer.id.equals(other.id)));
     }
 
-    /// Ignores unknown fields. Throws [JacksonException] if the text is not JSON.
+    /// Ignores unknown fields. Throws [MalformedJson] if the text is not JSON.
     public static NodeReport parse(String json) {
         return of(fields(json));
     }
 
-    /// The report with these [#fields].
+    /// The report with these fields.
     public static NodeReport of(Map<String, Object> top) {
         return new NodeReport(
                 text(top, "id"),
@@ -171,15 +169,6 @@ public record NodeReport(
     private static AccusationReport accusation(Map<String, Object> fields) {
         return new AccusationReport(
                 number(fields, "shard"), text(fields, "node"), text(fields, "lie"));
-    }
-
-    /// The fields of a JSON object: numbers as `Long`, other plain values as text. Throws
-    /// [JacksonException] if the text is not JSON.
-    public static Map<String, Object> fields(String json) {
-        try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), json)) {
-            in.nextToken();
-            return object(in);
-        }
     }
 
     private static ReplicaReport replica(Map<String, Object> fields) {
@@ -220,52 +209,5 @@ public record NodeReport(
                 text(fields, "why"),
                 texts(fields, "accusers"),
                 text(fields, "refused"));
-    }
-
-    public static String text(Map<String, Object> fields, String name) {
-        return String.valueOf(fields.getOrDefault(name, ""));
-    }
-
-    private static List<String> texts(Map<String, Object> fields, String name) {
-        return fields.get(name) instanceof List<?> items
-                ? items.stream().map(String::valueOf).toList()
-                : List.of();
-    }
-
-    public static long number(Map<String, Object> fields, String name) {
-        return fields.get(name) instanceof Long number ? number : 0;
-    }
-
-    public static List<Map<String, Object>> objects(Map<String, Object> fields, String name) {
-        List<Map<String, Object>> objects = new ArrayList<>();
-        if (fields.get(name) instanceof List<?> items)
-            for (Object item : items) {
-                Map<String, Object> each = new LinkedHashMap<>();
-                if (item instanceof Map<?, ?> map)
-                    map.forEach((key, value) -> each.put(String.valueOf(key), value));
-                objects.add(each);
-            }
-        return objects;
-    }
-
-    private static Map<String, Object> object(JsonParser in) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        while (in.nextToken() == JsonToken.PROPERTY_NAME) {
-            String name = in.currentName();
-            in.nextToken();
-            fields.put(name, value(in));
-        }
-        return fields;
-    }
-
-    private static Object value(JsonParser in) {
-        JsonToken token = in.currentToken();
-        if (token == JsonToken.START_OBJECT) return object(in);
-        if (token == JsonToken.VALUE_NUMBER_INT) return in.getLongValue();
-        if (token != JsonToken.START_ARRAY) return String.valueOf(in.getString());
-        List<Object> items = new ArrayList<>();
-        while (in.nextToken() != JsonToken.END_ARRAY && in.currentToken() != null)
-            items.add(value(in));
-        return items;
     }
 }

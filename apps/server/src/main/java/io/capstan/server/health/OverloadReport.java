@@ -1,8 +1,8 @@
 package io.capstan.server.health;
 
-import static io.capstan.server.health.NodeReport.number;
-import static io.capstan.server.health.NodeReport.objects;
-import static io.capstan.server.health.NodeReport.text;
+import static io.capstan.json.JsonFields.number;
+import static io.capstan.json.JsonFields.objects;
+import static io.capstan.json.JsonFields.text;
 
 import java.util.ArrayList;
 import java.util.List;

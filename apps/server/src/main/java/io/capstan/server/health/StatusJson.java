@@ -1,179 +1,127 @@
 package io.capstan.server.health;
 
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.overload.OverloadStatus;
-import java.io.StringWriter;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.SerializableString;
-import tools.jackson.core.io.CharacterEscapes;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonWriteFeature;
 
 /// A node's status as one line of JSON.
 public final class StatusJson {
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder()
-                    .characterEscapes(new NumericEscapes())
-                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-                    .build();
-
-    private final JsonGenerator out;
-
-    private StatusJson(JsonGenerator out) {
-        this.out = out;
-    }
+    private StatusJson() {}
 
     public static String of(NodeStatus status) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            out.writeStartObject();
-            new StatusJson(out).node(status);
-            out.writeEndObject();
-        }
-        return text.toString();
+        return JsonOutput.STATUS.print(node(status));
     }
 
-    private void node(NodeStatus status) {
-        out.writeStringProperty("id", status.id().toString());
-        out.writeStringProperty("name", status.name());
-        out.writeStringProperty("cluster", status.cluster().toString());
-        out.writeNumberProperty("incarnation", status.incarnation());
-        out.writeNumberProperty("catalog_version", status.catalogVersion());
-        out.writeNumberProperty("cluster_version", status.version().active());
-        out.writeNumberProperty("wanted_version", status.version().wanted());
-        out.writeNumberProperty("oldest_version", status.version().program().oldest());
-        out.writeNumberProperty("newest_version", status.version().program().newest());
-        out.writeStringProperty("stopped", status.stopped());
-        out.writeStringProperty("disk", status.disk().name().toLowerCase(Locale.ROOT));
-        objects("replicas", status.replicas(), this::replica);
-        objects("lost", status.lost(), this::lost);
-        objects("peers", status.peers(), this::peer);
+    private static JsonObject node(NodeStatus status) {
+        JsonObject out = new JsonObject();
+        out.put("id", status.id().toString());
+        out.put("name", status.name());
+        out.put("cluster", status.cluster().toString());
+        out.put("incarnation", status.incarnation());
+        out.put("catalog_version", status.catalogVersion());
+        out.put("cluster_version", status.version().active());
+        out.put("wanted_version", status.version().wanted());
+        out.put("oldest_version", status.version().program().oldest());
+        out.put("newest_version", status.version().program().newest());
+        out.put("stopped", status.stopped());
+        out.put("disk", status.disk().name().toLowerCase(Locale.ROOT));
+        out.putEach("replicas", status.replicas(), StatusJson::replica);
+        out.putEach("lost", status.lost(), StatusJson::lost);
+        out.putEach("peers", status.peers(), StatusJson::peer);
         if (!status.accusations().isEmpty())
-            objects("accusations", status.accusations(), this::accusation);
-        overload(status.overload());
+            out.putEach("accusations", status.accusations(), StatusJson::accusation);
+        overload(status.overload(), out);
+        return out;
     }
 
-    private void overload(OverloadStatus overload) {
+    private static void overload(OverloadStatus overload, JsonObject out) {
         if (!overload.openBreakers().isEmpty())
-            objects(
+            out.putEach(
                     "open_breakers",
                     overload.openBreakers(),
-                    peer -> out.writeStringProperty("node", peer.toString()));
+                    peer -> new JsonObject().put("node", peer.toString()));
         if (overload.queues().isEmpty() && overload.refusals().isEmpty()) return;
-        out.writeStringProperty("bottleneck", overload.bottleneck().description());
-        out.writeNumberProperty("paused_clients", overload.pausedClients());
-        objects("queues", overload.queues(), this::queue);
-        objects("refusals", overload.refusals(), this::refusals);
+        out.put("bottleneck", overload.bottleneck().description());
+        out.put("paused_clients", overload.pausedClients());
+        out.putEach("queues", overload.queues(), StatusJson::queue);
+        out.putEach("refusals", overload.refusals(), StatusJson::refusals);
     }
 
-    private void queue(OverloadStatus.Queue queue) {
-        out.writeStringProperty("table", queue.table());
-        out.writeStringProperty("kind", queue.lane().kind().label());
-        out.writeNumberProperty("waiting", queue.lane().waiting());
-        out.writeNumberProperty("wait_ms", queue.lane().longestWaitMillis());
-        out.writeNumberProperty("window", queue.lane().limit());
-        out.writeNumberProperty("service_ms", queue.lane().serviceMillis());
-        out.writeBooleanProperty("shedding", queue.lane().isShedding());
+    private static JsonObject queue(OverloadStatus.Queue queue) {
+        return new JsonObject()
+                .put("table", queue.table())
+                .put("kind", queue.lane().kind().label())
+                .put("waiting", queue.lane().waiting())
+                .put("wait_ms", queue.lane().longestWaitMillis())
+                .put("window", queue.lane().limit())
+                .put("service_ms", queue.lane().serviceMillis())
+                .put("shedding", queue.lane().isShedding());
     }
 
-    private void refusals(OverloadStatus.Refusals some) {
-        out.writeStringProperty("table", some.table());
-        out.writeStringProperty("kind", some.kind().label());
-        out.writeStringProperty("reason", some.reason().label());
-        out.writeStringProperty("limit", some.limit());
-        out.writeNumberProperty("per_second", some.perSecond());
+    private static JsonObject refusals(OverloadStatus.Refusals some) {
+        return new JsonObject()
+                .put("table", some.table())
+                .put("kind", some.kind().label())
+                .put("reason", some.reason().label())
+                .put("limit", some.limit())
+                .put("per_second", some.perSecond());
     }
 
-    private void accusation(Accusation accusation) {
-        out.writeNumberProperty("shard", accusation.shard().value());
-        out.writeStringProperty("node", accusation.liar().toString());
-        out.writeStringProperty("lie", accusation.lie().description());
+    private static JsonObject accusation(Accusation accusation) {
+        return new JsonObject()
+                .put("shard", accusation.shard().value())
+                .put("node", accusation.liar().toString())
+                .put("lie", accusation.lie().description());
     }
 
-    private void replica(NodeStatus.ReplicaStatus replica) {
+    private static JsonObject replica(NodeStatus.ReplicaStatus replica) {
         ActorStatus status = replica.status();
-        out.writeNumberProperty("shard", replica.address().shard().value());
-        out.writeNumberProperty("table", replica.descriptor().table().value());
-        out.writeNumberProperty("replica", replica.address().replica().value());
-        out.writeNumberProperty("epoch", replica.descriptor().epoch());
-        out.writeNumberProperty("voters", replica.descriptor().configuration().voters().size());
-        out.writeBooleanProperty("leaderless", replica.isLeaderless());
-        out.writeStringProperty("role", status.label());
-        out.writeNumberProperty("term", status.term());
-        out.writeNumberProperty("commit", status.commit());
-        out.writeNumberProperty("applied", status.applied());
-        out.writeNumberProperty("last", status.last());
-        out.writeStringProperty("leader", status.leader().toString());
-        out.writeStringProperty("detail", status.detail());
-        out.writeStringProperty("failure", replica.failure());
-        objects("progress", status.peers(), this::progress);
+        return new JsonObject()
+                .put("shard", replica.address().shard().value())
+                .put("table", replica.descriptor().table().value())
+                .put("replica", replica.address().replica().value())
+                .put("epoch", replica.descriptor().epoch())
+                .put("voters", replica.descriptor().configuration().voters().size())
+                .put("leaderless", replica.isLeaderless())
+                .put("role", status.label())
+                .put("term", status.term())
+                .put("commit", status.commit())
+                .put("applied", status.applied())
+                .put("last", status.last())
+                .put("leader", status.leader().toString())
+                .put("detail", status.detail())
+                .put("failure", replica.failure())
+                .putEach("progress", status.peers(), StatusJson::progress);
     }
 
-    private void progress(ActorStatus.PeerProgress peer) {
-        out.writeStringProperty("node", peer.node().toString());
-        out.writeNumberProperty("match", peer.match());
+    private static JsonObject progress(ActorStatus.PeerProgress peer) {
+        return new JsonObject().put("node", peer.node().toString()).put("match", peer.match());
     }
 
-    private void lost(NodeStatus.LostReplica lost) {
-        out.writeNumberProperty("shard", lost.shard().value());
-        out.writeStringProperty("why", lost.why());
+    private static JsonObject lost(NodeStatus.LostReplica lost) {
+        return new JsonObject().put("shard", lost.shard().value()).put("why", lost.why());
     }
 
-    private void peer(NodeStatus.PeerStatus peer) {
-        out.writeStringProperty("id", peer.id().toString());
-        out.writeStringProperty("name", peer.name());
-        out.writeStringProperty("address", peer.address());
-        out.writeStringProperty("admin", peer.admin());
-        out.writeStringProperty("liveness", peer.liveness().name().toLowerCase(Locale.ROOT));
-        out.writeStringProperty("refused", peer.refusedFrames());
-        peer.suspicion().ifPresent(this::suspicion);
+    private static JsonObject peer(NodeStatus.PeerStatus peer) {
+        JsonObject out = new JsonObject();
+        out.put("id", peer.id().toString());
+        out.put("name", peer.name());
+        out.put("address", peer.address());
+        out.put("admin", peer.admin());
+        out.put("liveness", peer.liveness().name().toLowerCase(Locale.ROOT));
+        out.put("refused", peer.refusedFrames());
+        peer.suspicion().ifPresent(suspicion -> suspicion(suspicion, out));
+        return out;
     }
 
-    private void suspicion(NodeStatus.Suspicion suspicion) {
-        out.writeNumberProperty("for_ms", suspicion.forMillis());
-        out.writeStringProperty("why", suspicion.why());
-        out.writeName("phi").writeNumber(String.format(Locale.ROOT, "%.1f", suspicion.phi()));
-        out.writeArrayPropertyStart("accusers");
-        suspicion.accusers().forEach(out::writeString);
-        out.writeEndArray();
-    }
-
-    /// Writes an array with one object for each item.
-    private <T> void objects(String name, List<T> items, Consumer<T> fields) {
-        out.writeArrayPropertyStart(name);
-        for (T item : items) {
-            out.writeStartObject();
-            fields.accept(item);
-            out.writeEndObject();
-        }
-        out.writeEndArray();
-    }
-
-    /// Escapes every control character by its number, as this page always has.
-    private static final class NumericEscapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-
-        private final int[] codes = standardAsciiEscapesForJSON();
-
-        NumericEscapes() {
-            for (char control = 0; control < ' '; control++) codes[control] = ESCAPE_STANDARD;
-        }
-
-        @Override
-        public int[] getEscapeCodesForAscii() {
-            return codes;
-        }
-
-        @Override
-        public @Nullable SerializableString getEscapeSequence(int character) {
-            return null;
-        }
+    private static void suspicion(NodeStatus.Suspicion suspicion, JsonObject out) {
+        out.put("for_ms", suspicion.forMillis());
+        out.put("why", suspicion.why());
+        out.put("phi", JsonObject.decimal(suspicion.phi(), 1));
+        out.put("accusers", suspicion.accusers());
     }
 }

@@ -2,9 +2,10 @@ package io.capstan.server.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,9 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// Appends changes and refusals to `audit.log` in the data folder, one JSON object per line. A
 /// thread of its own writes them, so callers never wait. Each line says how many were lost before
@@ -46,7 +44,6 @@ public final class AuditLog implements AutoCloseable {
     private static final int MAX_DETAIL_LENGTH = 4096;
 
     private final Path folder;
-    private final JsonFactory json = new JsonFactory();
     private final AtomicLong lost = new AtomicLong();
     private final ExecutorService writer =
             new ThreadPoolExecutor(
@@ -81,19 +78,15 @@ public final class AuditLog implements AutoCloseable {
 
     private void write(Instant time, Event event, Caller caller, String detail) {
         long lostBefore = lost.getAndSet(0);
-        StringWriter line = new StringWriter();
-        try (JsonGenerator out = json.createGenerator(ObjectWriteContext.empty(), line)) {
-            out.writeStartObject();
-            out.writeStringProperty("time", time.toString());
-            out.writeStringProperty("event", event.name().toLowerCase(Locale.ROOT));
-            out.writeStringProperty("user", caller.user());
-            out.writeStringProperty("port", caller.port());
-            out.writeStringProperty("address", caller.address());
-            out.writeStringProperty("detail", detail);
-            if (lostBefore > 0) out.writeNumberProperty("lost", lostBefore);
-            out.writeEndObject();
-        }
-        if (!append(line + "\n")) lost.addAndGet(lostBefore + 1);
+        JsonObject out = new JsonObject();
+        out.put("time", time.toString());
+        out.put("event", event.name().toLowerCase(Locale.ROOT));
+        out.put("user", caller.user());
+        out.put("port", caller.port());
+        out.put("address", caller.address());
+        out.put("detail", detail);
+        if (lostBefore > 0) out.put("lost", lostBefore);
+        if (!append(JsonOutput.STANDARD.print(out) + "\n")) lost.addAndGet(lostBefore + 1);
     }
 
     private boolean append(String line) {

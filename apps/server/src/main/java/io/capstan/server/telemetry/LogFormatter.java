@@ -1,5 +1,7 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.text.MessageFormat;
@@ -89,12 +91,9 @@ abstract sealed class LogFormatter extends Formatter {
         @Override
         public String format(LogRecord line) {
             Throwable failure = failureOf(line);
-            String json =
-                    LogLine.json(out -> {
-                        LogLine.of(line, node).writeFields(out);
-                        if (failure != null) out.writeStringProperty("error.stack", stack(failure));
-                    });
-            return json + "\n";
+            JsonObject json = LogLine.of(line, node).toJson();
+            if (failure != null) json.put("error.stack", stack(failure));
+            return JsonOutput.STANDARD.print(json) + "\n";
         }
     }
 }

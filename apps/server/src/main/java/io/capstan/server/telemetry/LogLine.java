@@ -1,17 +1,13 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.server.health.NodeReport;
-import java.io.StringWriter;
+import io.capstan.json.JsonFields;
+import io.capstan.json.JsonObject;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// One line of a node's log, with the field names of OpenTelemetry's log record.
 ///
@@ -25,8 +21,6 @@ public record LogLine(
         String event,
         String body,
         Map<String, Object> fields) {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     /// The levels, with OpenTelemetry's numbers.
     public enum Severity {
         DEBUG(5),
@@ -73,7 +67,7 @@ public record LogLine(
         return more;
     }
 
-    /// The opposite of [#writeFields]. Throws an [IllegalArgumentException] or a
+    /// The opposite of [#toJson]. Throws an [IllegalArgumentException] or a
     /// [java.time.DateTimeException] for another object.
     static LogLine parse(Map<String, Object> json) {
         Map<String, Object> fields = new LinkedHashMap<>(json);
@@ -89,14 +83,14 @@ public record LogLine(
     }
 
     static String take(Map<String, Object> fields, String name) {
-        String text = NodeReport.text(fields, name);
+        String text = JsonFields.text(fields, name);
         fields.remove(name);
         return text;
     }
 
     /// The id of the trace that the line belongs to; empty if there is none.
     public String trace() {
-        return NodeReport.text(fields, LogEvent.TRACE);
+        return JsonFields.text(fields, LogEvent.TRACE);
     }
 
     /// The body, followed by the fields as `name=value`.
@@ -106,33 +100,21 @@ public record LogLine(
         return text.toString();
     }
 
-    void writeFields(JsonGenerator out) {
-        out.writeStringProperty("timestamp", time.toString());
-        out.writeStringProperty("severity_text", severity.name());
-        out.writeNumberProperty("severity_number", severity.number);
-        out.writeStringProperty("node", node);
-        if (!logger.isEmpty()) out.writeStringProperty("logger", logger);
-        if (!event.isEmpty()) out.writeStringProperty("event.name", event);
-        out.writeStringProperty("body", body);
+    JsonObject toJson() {
+        JsonObject out = new JsonObject();
+        out.put("timestamp", time.toString());
+        out.put("severity_text", severity.name());
+        out.put("severity_number", severity.number);
+        out.put("node", node);
+        if (!logger.isEmpty()) out.put("logger", logger);
+        if (!event.isEmpty()) out.put("event.name", event);
+        out.put("body", body);
         fields.forEach((name, value) -> {
-            switch (value) {
-                case Long number -> out.writeNumberProperty(name, number);
-                case Integer number -> out.writeNumberProperty(name, number);
-                case Boolean truth -> out.writeBooleanProperty(name, truth);
-                default -> out.writeStringProperty(name, value.toString());
-            }
+            boolean isPlain =
+                    value instanceof Long || value instanceof Integer || value instanceof Boolean;
+            out.put(name, isPlain ? value : value.toString());
         });
-    }
-
-    /// One JSON object with the fields that `writer` writes.
-    static String json(Consumer<JsonGenerator> writer) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            out.writeStartObject();
-            writer.accept(out);
-            out.writeEndObject();
-        }
-        return text.toString();
+        return out;
     }
 
     /// Replaces the characters that control a terminal, end a line or reverse the direction of text

@@ -1,11 +1,13 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
+import io.capstan.json.MalformedJson;
 import java.time.DateTimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 
 /// A node's answer at `/logs`: all lines that it has after a cursor, and the cursor after them.
 ///
@@ -14,28 +16,28 @@ import tools.jackson.core.JacksonException;
 ///   missing, and `lines` begins with the oldest line that the node has.
 public record LogPage(LogCursor next, long dropped, boolean interrupted, List<StampedLine> lines) {
     public String json() {
-        return LogLine.json(out -> {
-            out.writeStringProperty("next", next.toString());
-            out.writeNumberProperty("dropped", dropped);
-            out.writeBooleanProperty("interrupted", interrupted);
-            StampedLine.writeAll(lines, out);
-        });
+        return JsonOutput.STANDARD.print(
+                new JsonObject()
+                        .put("next", next)
+                        .put("dropped", dropped)
+                        .put("interrupted", interrupted)
+                        .putEach("lines", lines, StampedLine::toJson));
     }
 
     /// Empty if the text is no such page.
     public static Optional<LogPage> parse(String json) {
         try {
-            Map<String, Object> page = NodeReport.fields(json);
+            Map<String, Object> page = JsonFields.fields(json);
             List<StampedLine> lines =
-                    NodeReport.objects(page, "lines").stream().map(StampedLine::parse).toList();
-            return LogCursor.parse(NodeReport.text(page, "next"))
+                    JsonFields.objects(page, "lines").stream().map(StampedLine::parse).toList();
+            return LogCursor.parse(JsonFields.text(page, "next"))
                     .map(next ->
                             new LogPage(
                                     next,
-                                    NodeReport.number(page, "dropped"),
-                                    NodeReport.text(page, "interrupted").equals("true"),
+                                    JsonFields.number(page, "dropped"),
+                                    JsonFields.text(page, "interrupted").equals("true"),
                                     lines));
-        } catch (JacksonException | IllegalArgumentException | DateTimeException _) {
+        } catch (MalformedJson | IllegalArgumentException | DateTimeException _) {
             return Optional.empty();
         }
     }

@@ -1,6 +1,9 @@
 package io.capstan.server.telemetry;
 
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
+import io.capstan.json.MalformedJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,7 +12,6 @@ import java.time.DateTimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 
 /// The recent log lines of a node between an orderly stop and its next start.
 ///
@@ -27,21 +29,12 @@ record SavedLog(List<LogCursor> ends, List<StampedLine> lines) {
     }
 
     void write(Path file) throws IOException {
-        Files.write(
-                file,
-                LogLine.json(
-                                out -> {
-                                    out.writeNumberProperty("format", FORMAT);
-                                    out.writeArrayPropertyStart("runs");
-                                    for (LogCursor end : ends) {
-                                        out.writeStartObject();
-                                        out.writeStringProperty("end", end.toString());
-                                        out.writeEndObject();
-                                    }
-                                    out.writeEndArray();
-                                    StampedLine.writeAll(lines, out);
-                                })
-                        .getBytes(StandardCharsets.UTF_8));
+        JsonObject saved =
+                new JsonObject()
+                        .put("format", FORMAT)
+                        .putEach("runs", ends, end -> new JsonObject().put("end", end))
+                        .putEach("lines", lines, StampedLine::toJson);
+        Files.write(file, JsonOutput.STANDARD.print(saved).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Reads and deletes the file: after a crash of the next run, its readers must not get these
@@ -51,21 +44,21 @@ record SavedLog(List<LogCursor> ends, List<StampedLine> lines) {
             boolean fits = Files.size(file) <= MAX_FILE_BYTES;
             String json = fits ? Files.readString(file) : "{}";
             Files.delete(file);
-            return parse(NodeReport.fields(json));
-        } catch (IOException | JacksonException | IllegalArgumentException | DateTimeException _) {
+            return parse(JsonFields.fields(json));
+        } catch (IOException | MalformedJson | IllegalArgumentException | DateTimeException _) {
             return Optional.empty();
         }
     }
 
     private static Optional<SavedLog> parse(Map<String, Object> json) {
-        if (NodeReport.number(json, "format") != FORMAT) return Optional.empty();
+        if (JsonFields.number(json, "format") != FORMAT) return Optional.empty();
         SavedLog saved =
                 new SavedLog(
-                        NodeReport.objects(json, "runs").stream()
+                        JsonFields.objects(json, "runs").stream()
                                 .flatMap(run ->
-                                        LogCursor.parse(NodeReport.text(run, "end")).stream())
+                                        LogCursor.parse(JsonFields.text(run, "end")).stream())
                                 .toList(),
-                        NodeReport.objects(json, "lines").stream()
+                        JsonFields.objects(json, "lines").stream()
                                 .map(StampedLine::parse)
                                 .toList());
         return saved.ends.isEmpty() || saved.first() < 0 ? Optional.empty() : Optional.of(saved);

@@ -1,10 +1,10 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.json.JsonObject;
+import io.capstan.json.JsonOutput;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import tools.jackson.core.JsonGenerator;
 
 /// A log line with its place in the causal order.
 public record StampedLine(LogStamp stamp, LogLine line) {
@@ -24,24 +24,13 @@ public record StampedLine(LogStamp stamp, LogLine line) {
     }
 
     public String json() {
-        return LogLine.json(this::writeFields);
+        return JsonOutput.STANDARD.print(toJson());
     }
 
-    /// Writes the property `lines`.
-    static void writeAll(List<StampedLine> lines, JsonGenerator out) {
-        out.writeArrayPropertyStart("lines");
-        for (StampedLine line : lines) {
-            out.writeStartObject();
-            line.writeFields(out);
-            out.writeEndObject();
-        }
-        out.writeEndArray();
-    }
-
-    private void writeFields(JsonGenerator out) {
-        line.writeFields(out);
-        // A string, because many readers of JSON round numbers of this size.
-        out.writeStringProperty("hybrid_time", Long.toString(stamp.hybridTime()));
-        out.writeNumberProperty("sequence", stamp.sequence());
+    JsonObject toJson() {
+        // The time is a string, because many readers of JSON round numbers of this size.
+        return line.toJson()
+                .put("hybrid_time", Long.toString(stamp.hybridTime()))
+                .put("sequence", stamp.sequence());
     }
 }

@@ -21,7 +21,7 @@ public record KeyValueLines(Feed feed) implements ChangeLines {
     }
 
     public static String line(FeedChange change) {
-        return JsonOutput.text(out -> {
+        return JsonOutput.ROWS.text(out -> {
             out.writeStartObject();
             List<Bytes> siblings = siblings(change);
             boolean isDeletion = change.isDeletion() && siblings.isEmpty();

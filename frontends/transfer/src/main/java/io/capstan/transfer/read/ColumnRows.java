@@ -164,7 +164,7 @@ final class ColumnRows implements RowReader.Rows {
     }
 
     private String object(List<@Nullable String> row) {
-        return JsonOutput.text(out -> {
+        return JsonOutput.ROWS.text(out -> {
             out.writeStartObject();
             for (int i = 0; i < names.size(); i++)
                 if (i != key) out.writeStringProperty(names.get(i), row.get(i));

@@ -56,7 +56,7 @@ public final class RowJson {
 
     /// A key as an object of its own: `{"key":"k"}`.
     public static String writeKey(Bytes key) {
-        return JsonOutput.text(out -> {
+        return JsonOutput.ROWS.text(out -> {
             writeFields(out.writeStartObject(), key);
             out.writeEndObject();
         });

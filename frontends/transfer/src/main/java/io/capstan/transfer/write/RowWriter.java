@@ -41,7 +41,7 @@ public final class RowWriter {
         this.out = out;
         this.form = form;
         this.separator = separator;
-        this.json = JsonOutput.to(out);
+        this.json = JsonOutput.ROWS.to(out);
         this.columns = keyColumn.map(key -> new ColumnWriter(this::fields, key));
     }
 

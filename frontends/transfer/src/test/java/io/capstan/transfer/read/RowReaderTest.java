@@ -48,7 +48,7 @@ class RowReaderTest {
     }
 
     private static String object(Bytes key, Bytes value) {
-        return JsonOutput.text(out -> {
+        return JsonOutput.ROWS.text(out -> {
             RowJson.writeFields(out.writeStartObject(), key, value);
             out.writeEndObject();
         });

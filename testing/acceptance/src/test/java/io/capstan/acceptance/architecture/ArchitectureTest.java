@@ -75,6 +75,7 @@ class ArchitectureTest {
                             not(
                                     resideInAnyPackage(
                                             "io.capstan.client.net..",
+                                            "io.capstan.sql.search.library..",
                                             "io.capstan.checker.io..",
                                             "io.capstan.sim.run..",
                                             "io.capstan.verify.live..",
@@ -245,11 +246,7 @@ class ArchitectureTest {
 
     /// Their results depend only on their input.
     private static final DescribedPredicate<JavaClass> DETERMINISTIC_LIBRARIES =
-            resideInAnyPackage(
-                    "tools.jackson.core..",
-                    "com.ibm.icu..",
-                    "org.apache.lucene.analysis..",
-                    "org.tartarus.snowball..");
+            resideInAnyPackage("tools.jackson.core..", "com.ibm.icu..");
 
     private static final DescribedPredicate<JavaClass> ALLOWED_TYPES =
             resideInAnyPackage(

@@ -3,7 +3,7 @@ package io.capstan.acceptance.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.console.http.Json;
-import io.capstan.server.health.NodeReport;
+import io.capstan.json.JsonFields;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -127,10 +127,10 @@ final class Chromium implements WebSocket.Listener, AutoCloseable {
     public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
         incoming.append(part);
         if (last) {
-            Map<String, Object> message = NodeReport.fields(incoming.toString());
+            Map<String, Object> message = JsonFields.fields(incoming.toString());
             incoming.setLength(0);
             CompletableFuture<Map<String, Object>> call =
-                    calls.remove(NodeReport.number(message, "id"));
+                    calls.remove(JsonFields.number(message, "id"));
             if (call == null) events.add(message);
             else call.complete(message);
         }

@@ -1,5 +1,6 @@
 package io.capstan.verify.report;
 
+import io.capstan.json.JsonOutput;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.judge.RunRecord;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /// Selects the operations that the page's time line shows, as data for its script.
 ///
@@ -34,7 +34,6 @@ final class OperationSample {
 
     private final RunRecord runRecord;
     private final Optional<FocusRange> focus;
-    private final Function<Object, String> json;
     private final Map<String, Integer> keys = new LinkedHashMap<>();
     private final Map<String, Integer> strings = new LinkedHashMap<>();
     private final Map<String, Integer> reasons = new LinkedHashMap<>();
@@ -43,11 +42,9 @@ final class OperationSample {
     /// The key and the time range to show first, in nanoseconds.
     record FocusRange(String key, long from, long until) {}
 
-    OperationSample(
-            RunRecord runRecord, Optional<FocusRange> focus, Function<Object, String> json) {
+    OperationSample(RunRecord runRecord, Optional<FocusRange> focus) {
         this.runRecord = runRecord;
         this.focus = focus;
-        this.json = json;
     }
 
     /// The selected rows, ascending.
@@ -101,7 +98,7 @@ final class OperationSample {
         data.put("strings", List.copyOf(strings.keySet()));
         data.put("reasons", List.copyOf(reasons.keySet()));
         data.put("ops", ops);
-        return new SampleData(json.apply(data), rows.size());
+        return new SampleData(JsonOutput.SCRIPT.print(data), rows.size());
     }
 
     private List<Number> bad(FocusRange on) {
@@ -153,7 +150,7 @@ final class OperationSample {
         String shortened = HtmlBuilder.shortened(whole, LONGEST);
         Integer known = dictionary.get(shortened);
         if (known != null) return known;
-        text += json.apply(shortened).length() + 1;
+        text += JsonOutput.SCRIPT.print(shortened).length() + 1;
         return put(dictionary, text > MAX_TEXT ? LEFT_OUT : shortened);
     }
 

@@ -4,7 +4,6 @@ import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.judge.RunRecord;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /// The report of a run as one self-contained HTML page: it loads nothing and has at most
 /// [#MAX_BYTES].
@@ -30,19 +29,17 @@ public final class ReportPage {
                         : Optional.empty();
     }
 
-    /// `json` writes strings, numbers, optionals, lists and maps so that they cannot end a script
-    /// element. It is passed in because pure code uses no library.
-    public static String of(RunRecord runRecord, RunMetadata facts, Function<Object, String> json) {
-        return new ReportPage(runRecord, facts).html(json);
+    public static String of(RunRecord runRecord, RunMetadata facts) {
+        return new ReportPage(runRecord, facts).html();
     }
 
-    private String html(Function<Object, String> json) {
+    private String html() {
         int nodes = facts.settings().nodes();
         int clients = facts.settings().clients();
         Optional<OperationSample.FocusRange> focus =
                 contradiction.flatMap(CounterexampleSection::focus);
         OperationSample.SampleData data =
-                new OperationSample(runRecord, focus, json).data(nodes, clients);
+                new OperationSample(runRecord, focus).data(nodes, clients);
         RunStatistics figures = new RunStatistics(runRecord, facts);
         TimelineSections views = new TimelineSections(runRecord);
         HtmlBuilder out = new HtmlBuilder();

@@ -2,7 +2,6 @@ package io.capstan.verify.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.verify.live.ScriptJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,22 +23,14 @@ class ReportPageTest {
 
     @Test
     void aRunOfManyOperationsStaysBelowTheBound() {
-        String page =
-                ReportPage.of(
-                        SampleRuns.valid(MANY, ""),
-                        SampleRuns.facts("capstan verify"),
-                        ScriptJson::of);
+        String page = ReportPage.of(SampleRuns.valid(MANY, ""), SampleRuns.facts("capstan verify"));
         assertThat(page.getBytes(StandardCharsets.UTF_8).length).isLessThan(ReportPage.MAX_BYTES);
         assertThat(page).contains("Valid: linearizable held", "12,000 of 100,000 operations");
     }
 
     @Test
     void thePageLoadsNothing() {
-        String page =
-                ReportPage.of(
-                        SampleRuns.stale(2_000),
-                        SampleRuns.facts("capstan verify"),
-                        ScriptJson::of);
+        String page = ReportPage.of(SampleRuns.stale(2_000), SampleRuns.facts("capstan verify"));
         assertThat(page).contains("default-src 'none'");
         assertThat(page)
                 .doesNotContain("http://")
@@ -54,19 +45,9 @@ class ReportPageTest {
 
     @Test
     void elementsCloseInTheOrderInWhichTheyWereOpened() {
-        assertThat(
-                        unbalanced(
-                                ReportPage.of(
-                                        SampleRuns.stale(2_000),
-                                        SampleRuns.facts("x"),
-                                        ScriptJson::of)))
+        assertThat(unbalanced(ReportPage.of(SampleRuns.stale(2_000), SampleRuns.facts("x"))))
                 .isEmpty();
-        assertThat(
-                        unbalanced(
-                                ReportPage.of(
-                                        SampleRuns.valid(0, ""),
-                                        SampleRuns.facts("x"),
-                                        ScriptJson::of)))
+        assertThat(unbalanced(ReportPage.of(SampleRuns.valid(0, ""), SampleRuns.facts("x"))))
                 .isEmpty();
     }
 
@@ -90,10 +71,7 @@ class ReportPageTest {
     @Test
     void userTextIsEscaped() {
         String page =
-                ReportPage.of(
-                        SampleRuns.valid(MANY, HOSTILE),
-                        SampleRuns.facts("run " + HOSTILE),
-                        ScriptJson::of);
+                ReportPage.of(SampleRuns.valid(MANY, HOSTILE), SampleRuns.facts("run " + HOSTILE));
         assertThat(page.getBytes(StandardCharsets.UTF_8).length).isLessThan(ReportPage.MAX_BYTES);
         assertThat(page).doesNotContain("<img", "<!--", "\u0000");
         assertThat(page.split("</script>", -1)).hasSize(3);
@@ -102,8 +80,7 @@ class ReportPageTest {
 
     @Test
     void aViolationIsExplainedAndDrawn() {
-        String page =
-                ReportPage.of(SampleRuns.stale(20_000), SampleRuns.facts("x"), ScriptJson::of);
+        String page = ReportPage.of(SampleRuns.stale(20_000), SampleRuns.facts("x"));
         assertThat(page)
                 .contains("Violated: linearizability", "a stale value", "bar culprit", "✗ read")
                 .contains("id=story", "process ");
@@ -111,8 +88,7 @@ class ReportPageTest {
 
     @Test
     void everyOutcomeHasASymbolBesideItsColour() {
-        String page =
-                ReportPage.of(SampleRuns.valid(2_000, ""), SampleRuns.facts("x"), ScriptJson::of);
+        String page = ReportPage.of(SampleRuns.valid(2_000, ""), SampleRuns.facts("x"));
         for (OutcomeStyle look : OutcomeStyle.values())
             assertThat(page).contains(look.symbol() + " " + look.label(), "class='" + look.style());
         assertThat(page).contains("id=hatch", "id=dots", "id=bars");
@@ -120,8 +96,7 @@ class ReportPageTest {
 
     @Test
     void thePageSupportsDarkModeAndTheKeyboard() {
-        String page =
-                ReportPage.of(SampleRuns.valid(200, ""), SampleRuns.facts("x"), ScriptJson::of);
+        String page = ReportPage.of(SampleRuns.valid(200, ""), SampleRuns.facts("x"));
         assertThat(page)
                 .contains("color-scheme:light dark", "prefers-color-scheme:dark")
                 .contains("prefers-reduced-motion", "focus-visible", "ArrowLeft", "tabindex=0")

@@ -1,4 +1,4 @@
-package io.capstan.verify.live;
+package io.capstan.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class ScriptJsonTest {
+class JsonOutputTest {
     @Test
     void noTextCanEndTheScriptElement() {
-        assertThat(ScriptJson.of(Map.of("a", List.of(1, Optional.empty(), "</b>&\"é"))))
+        assertThat(JsonOutput.SCRIPT.print(Map.of("a", List.of(1, Optional.empty(), "</b>&\"é"))))
                 .isEqualTo("{\"a\":[1,null,\"\\u003c/b>\\u0026\\u0022\\u00e9\"]}");
     }
 }
