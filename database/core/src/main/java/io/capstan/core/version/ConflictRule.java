@@ -23,8 +23,7 @@ public enum ConflictRule implements Conflict {
             return List.of(winner);
         }
     },
-    /// Both versions stay until a writer that has seen both replaces them:
-    /// [io.capstan.core.time.DottedVersionVector#sync].
+    /// Both versions stay until a writer that has seen both replaces them.
     ///
     /// A write that was stored under two dots stays twice but is shown once
     /// ([VersionedRow#values]). If one of the two were dropped here, a replica that has only the
