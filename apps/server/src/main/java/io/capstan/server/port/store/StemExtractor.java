@@ -18,7 +18,7 @@ import org.rocksdb.Options;
 ///
 /// RocksDB's own prefix extractors take a fixed number of bytes, but stems have any length. Its C
 /// interface accepts other extractors as functions. Those must not call Java: the process would
-/// hang at its exit, when RocksDB joins its threads. So they are a few machine instructions.
+/// hang at its exit, when RocksDB joins its threads. So they are a few instructions of x86-64.
 ///
 /// Files record the extractor's name, and RocksDB searches those with another name or none without
 /// a filter. So programs with and without this class can open the same store. Decision 39.
@@ -26,32 +26,17 @@ final class StemExtractor {
     /// Files keep it. Another definition of a stem needs another name.
     private static final String NAME = "capstan.WithoutLastEightBytes";
 
-    /// Three functions in the platform's C convention, in hexadecimal:
-    /// - `stem(state, key, length, &stemLength)` sets `stemLength = length - 8` and returns `key`;
-    /// - `hasStem(state, key, length)` returns `length > 8`;
-    /// - `identity(state)` returns the state, which is the name. It is also the destructor.
-    private record MachineCode(String stem, String hasStem, String identity) {}
+    /// `stem(state, key, length, &stemLength)` sets `stemLength = length - 8` and returns `key`:
+    /// `lea rax,[rdx-8]; mov [rcx],rax; mov rax,rsi; ret`.
+    private static final String STEM = "488d42f8 488901 4889f0 c3";
 
-    private static final MachineCode X86_64 =
-            new MachineCode(
-                    // lea rax,[rdx-8]; mov [rcx],rax; mov rax,rsi; ret
-                    "488d42f8 488901 4889f0 c3",
-                    // xor eax,eax; cmp rdx,8; seta al; ret
-                    "31c0 4883fa08 0f97c0 c3",
-                    // mov rax,rdi; ret
-                    "4889f8 c3");
+    /// `hasStem(state, key, length)` returns `length > 8`: `xor eax,eax; cmp rdx,8; seta al; ret`.
+    private static final String HAS_STEM = "31c0 4883fa08 0f97c0 c3";
 
-    private static final MachineCode ARM_64 =
-            new MachineCode(
-                    // sub x2,x2,#8; str x2,[x3]; mov x0,x1; ret
-                    "422000d1 620000f9 e00301aa c0035fd6",
-                    // cmp x2,#8; cset w0,hi; ret
-                    "5f2000f1 e0979f1a c0035fd6",
-                    // ret
-                    "c0035fd6");
+    /// Returns the state, which is the name, and is also the destructor: `mov rax,rdi; ret`.
+    private static final String IDENTITY = "4889f8 c3";
 
-    /// The largest page of the supported processors.
-    private static final long PAGE_BYTES = 64 << 10;
+    private static final long PAGE_BYTES = 4 << 10;
 
     private static final long STEM_AT = 0;
     private static final long HAS_STEM_AT = 32;
@@ -69,7 +54,7 @@ final class StemExtractor {
                                     JAVA_LONG));
 
     /// The address of the functions; empty on other platforms, and if the system refuses.
-    private static final Optional<Long> CODE = machineCode().flatMap(StemExtractor::load);
+    private static final Optional<Long> CODE = load();
 
     private StemExtractor() {}
 
@@ -94,19 +79,13 @@ final class StemExtractor {
         return true;
     }
 
-    private static Optional<MachineCode> machineCode() {
-        return switch (System.getProperty("os.name") + " " + System.getProperty("os.arch")) {
-            case "Linux amd64" -> Optional.of(X86_64);
-            case "Linux aarch64" -> Optional.of(ARM_64);
-            default -> Optional.empty();
-        };
-    }
-
-    private static Optional<Long> load(MachineCode code) {
+    private static Optional<Long> load() {
+        if (!System.getProperty("os.name").equals("Linux")
+                || !System.getProperty("os.arch").equals("amd64")) return Optional.empty();
         MemorySegment page = Arena.global().allocate(PAGE_BYTES, PAGE_BYTES);
-        copy(code.stem, page.asSlice(STEM_AT));
-        copy(code.hasStem, page.asSlice(HAS_STEM_AT));
-        copy(code.identity, page.asSlice(IDENTITY_AT));
+        copy(STEM, page.asSlice(STEM_AT));
+        copy(HAS_STEM, page.asSlice(HAS_STEM_AT));
+        copy(IDENTITY, page.asSlice(IDENTITY_AT));
         page.setString(NAME_AT, NAME);
         MemorySegment protect = Linker.nativeLinker().defaultLookup().findOrThrow("mprotect");
         if ((int) call(protect, page.address(), PAGE_BYTES, READ_AND_EXECUTE) == 0)

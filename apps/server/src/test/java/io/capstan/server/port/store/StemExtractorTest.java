@@ -44,9 +44,7 @@ class StemExtractorTest {
     }
 
     @Test
-    @EnabledOnOs(
-            value = OS.LINUX,
-            architectures = {"amd64", "aarch64"})
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
     void filtersAnswerForAbsentRows() throws RocksDBException {
         try (RocksOptions options = new RocksOptions(RocksStore.SMALL_CACHE_BYTES);
                 Statistics counts = new Statistics();
