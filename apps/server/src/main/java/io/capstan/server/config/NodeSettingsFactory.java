@@ -184,7 +184,8 @@ public final class NodeSettingsFactory {
                 number(given, RaftSchema.SNAPSHOT_RATE),
                 number(given, RaftSchema.PROMOTION_LAG),
                 given.of(RaftSchema.QUIESCE_AFTER),
-                given.of(RaftSchema.LEASES));
+                given.of(RaftSchema.LEASES),
+                ReplicationOptions.DEFAULT.maxCellRowBytes());
     }
 
     /// The log requests a flush after the same number of bytes as the store, so people set one

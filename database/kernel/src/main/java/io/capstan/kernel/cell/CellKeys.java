@@ -43,10 +43,6 @@ public final class CellKeys {
         return key.slice(0, headLength(key));
     }
 
-    public static long tokenOf(Bytes key) {
-        return key.longAt(0) ^ Long.MIN_VALUE;
-    }
-
     public static Bytes partitionKeyOf(Bytes key) {
         return key.slice(HEADER_BYTES, headLength(key));
     }

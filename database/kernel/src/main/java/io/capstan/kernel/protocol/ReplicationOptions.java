@@ -69,7 +69,8 @@ public record ReplicationOptions(
                     64 << 20,
                     256,
                     Duration.ofSeconds(5),
-                    true);
+                    true,
+                    2 << 20);
 
     public ReplicationOptions {
         Invariant.check(
@@ -78,47 +79,6 @@ public record ReplicationOptions(
                 electionTimeout,
                 heartbeatInterval);
         Invariant.check(maxClockDrift >= 0 && maxClockDrift < 0.5, "clock drift %s", maxClockDrift);
-    }
-
-    public ReplicationOptions(
-            Duration heartbeatInterval,
-            Duration electionTimeout,
-            double maxClockDrift,
-            long maxClockErrorMillis,
-            int maxAppendEntries,
-            int maxAppendBytes,
-            int maxInflightAppends,
-            int maxInflightBytes,
-            int maxUncommittedEntries,
-            int maxUncommittedBytes,
-            int maxPendingReads,
-            int retainedEntries,
-            int snapshotChunkBytes,
-            int snapshotsAtOnce,
-            int snapshotBytesPerSecond,
-            int promotionLag,
-            Duration quiesceAfter,
-            boolean leases) {
-        this(
-                heartbeatInterval,
-                electionTimeout,
-                maxClockDrift,
-                maxClockErrorMillis,
-                maxAppendEntries,
-                maxAppendBytes,
-                maxInflightAppends,
-                maxInflightBytes,
-                maxUncommittedEntries,
-                maxUncommittedBytes,
-                maxPendingReads,
-                retainedEntries,
-                snapshotChunkBytes,
-                snapshotsAtOnce,
-                snapshotBytesPerSecond,
-                promotionLag,
-                quiesceAfter,
-                leases,
-                2 << 20);
     }
 
     public ReplicationOptions withMaxCellRowBytes(int bytes) {

@@ -120,7 +120,8 @@ public final class TestCluster implements Clock {
                 d.snapshotBytesPerSecond(),
                 d.promotionLag(),
                 d.quiesceAfter(),
-                d.leases());
+                d.leases(),
+                d.maxCellRowBytes());
     }
 
     public InitialCluster founding() {

@@ -109,7 +109,8 @@ final class TestMember {
                 1024,
                 1,
                 usual.quiesceAfter(),
-                false);
+                false,
+                usual.maxCellRowBytes());
     }
 
     void restart() {

@@ -50,7 +50,8 @@ final class RaftChaosTest {
                 1 << 14,
                 8,
                 Duration.ofSeconds(2),
-                true);
+                true,
+                d.maxCellRowBytes());
     }
 
     @ParameterizedTest

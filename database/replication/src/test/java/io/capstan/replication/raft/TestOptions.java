@@ -45,6 +45,7 @@ final class TestOptions {
                 snapshotBytesPerSecond,
                 promotionLag,
                 quiesceAfter,
-                leases);
+                leases,
+                d.maxCellRowBytes());
     }
 }

@@ -130,11 +130,6 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner {
         return row;
     }
 
-    /// The position in the table's own rows of the column at this position above.
-    public int ownPosition(int position) {
-        return positions[position];
-    }
-
     List<@Nullable Object @Nullable []> up(List<@Nullable Object @Nullable []> rows) {
         List<@Nullable Object @Nullable []> shown = new ArrayList<>(rows.size());
         for (@Nullable Object[] row : rows) shown.add(row == null ? null : up(row));

@@ -93,7 +93,8 @@ final class ScenarioWorld {
                 usual.snapshotBytesPerSecond(),
                 usual.promotionLag(),
                 usual.quiesceAfter(),
-                words.option("leases").orElse("on").equals("on"));
+                words.option("leases").orElse("on").equals("on"),
+                usual.maxCellRowBytes());
     }
 
     private void addClient(int place) {

@@ -204,7 +204,8 @@ public final class SimulationConfigGenerator {
                         : usual.snapshotBytesPerSecond(),
                 (int) draw.between(2, 128),
                 Duration.ofMillis(draw.between(1_000, 5_000)),
-                draw.chance(0.7));
+                draw.chance(0.7),
+                usual.maxCellRowBytes());
     }
 
     private LogOptions logOptions() {

@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
 
 /// The password hash of `crypt()` with `gen_salt('bf')`.
 ///
+/// Bouncy Castle's bcrypt cannot be cancelled, and the caller chooses a cost of up to days.
+///
 /// Provos and Mazières, "A Future-Adaptable Password Scheme", 1999.
 final class Bcrypt {
     static final int DEFAULT_COST = 6;
